@@ -47,9 +47,9 @@ const KINDS: readonly Kind[] = [
     name: 'mocking',
     patterns: [
       'packages/core/src/replica/published.test.ts',
-      'packages/node-agent/src/agent/tasks/probeHoldDowns.test.ts',
-      'packages/node-agent/src/store/upAdvice.test.ts',
-      'packages/node-agent/src/agent/runtime/shell.test.ts',
+      'packages/node-agent/src/containers/tasks/probeHoldDowns.test.ts',
+      'packages/node-agent/src/member/store/upAdvice.test.ts',
+      'packages/node-agent/src/member/runtime/shell.test.ts',
     ],
     options: { maxWorkers: 2, pool },
   },

@@ -7,10 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { parseArgs } from 'node:util';
-import {
-  callDriver,
-  requestBodies,
-} from '../packages/node-agent/src/integrations/docker/testing.ts';
+import { callDriver, requestBodies } from '../packages/node-agent/src/runtimes/docker/testing.ts';
 import { createCleanup } from '../tests/support/cleanup.ts';
 import { createNode, hedgerow } from '../tests/support/testNode.ts';
 import { until } from '../tests/support/until.ts';

@@ -2,7 +2,7 @@
 //   npm run bench -- --only listing [--write]
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { must } from '../packages/core/src/index.ts';
-import { openAllocator } from '../packages/node-agent/src/allocator/index.ts';
+import { openAllocator } from '../packages/node-agent/src/containers/allocator/index.ts';
 import { type AgentProcess, startAgent } from '../tests/support/agentProcess.ts';
 import { createCleanup } from '../tests/support/cleanup.ts';
 import { createNodes, formCluster, numberedNames } from '../tests/support/processCluster.ts';

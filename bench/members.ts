@@ -7,9 +7,13 @@ import { parseArgs } from 'node:util';
 import { must } from '../packages/core/src/index.ts';
 import { genesisRecords } from '../packages/core/src/membership/index.ts';
 import { createLedger, createYjsReplica } from '../packages/core/src/replica/index.ts';
-import { storedGenesis } from '../packages/node-agent/src/agent/runtime/storedSet.ts';
-import { keyFromSeed, signerOf, verify } from '../packages/node-agent/src/identity/keys/index.ts';
-import { type OpenedState, openState } from '../packages/node-agent/src/store/index.ts';
+import {
+  keyFromSeed,
+  signerOf,
+  verify,
+} from '../packages/node-agent/src/member/identity/keys/index.ts';
+import { storedGenesis } from '../packages/node-agent/src/member/runtime/storedSet.ts';
+import { type OpenedState, openState } from '../packages/node-agent/src/member/store/index.ts';
 import { createCleanup } from '../tests/support/cleanup.ts';
 import { usageOf } from '../tests/support/processUsage.ts';
 import { createHome } from '../tests/support/testNode.ts';

@@ -16,8 +16,8 @@ import {
   createKey,
   createVerify,
   signerOf,
-} from '../packages/node-agent/src/identity/keys/index.ts';
-import { encodeRegister } from '../packages/node-agent/src/store/registerRow.ts';
+} from '../packages/node-agent/src/member/identity/keys/index.ts';
+import { encodeRegister } from '../packages/node-agent/src/member/store/registerRow.ts';
 
 const network = 'a'.repeat(64);
 const nonce = 'c'.repeat(32);

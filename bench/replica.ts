@@ -27,7 +27,7 @@ import {
   createVerify,
   keyFromSeed,
   signerOf,
-} from '../packages/node-agent/src/identity/keys/index.ts';
+} from '../packages/node-agent/src/member/identity/keys/index.ts';
 
 const network = `sha256:${'7e'.repeat(32)}`;
 const entries = Number(process.argv[2] ?? 10_000);

@@ -8,8 +8,8 @@ import {
   clearKernel,
   createNextHopTracker,
   desiredState,
-} from '../packages/node-agent/src/host/network/index.ts';
-import { testInputs, testPools } from '../packages/node-agent/src/host/network/testKernel.ts';
+} from '../packages/node-agent/src/network/index.ts';
+import { testInputs, testPools } from '../packages/node-agent/src/network/testKernel.ts';
 import { createSection, describeDateAndLoad, describeMachine } from './page.ts';
 import { table } from './tables.ts';
 

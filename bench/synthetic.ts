@@ -13,9 +13,12 @@ import { type Estate, type Guardian, grantBody } from '../packages/core/src/esta
 import { must } from '../packages/core/src/index.ts';
 import { certificateOf } from '../packages/core/src/register/fixtures.ts';
 import { encodeCertificate } from '../packages/core/src/register/index.ts';
-import { signerOf } from '../packages/node-agent/src/identity/keys/index.ts';
-import type { OpenedState } from '../packages/node-agent/src/store/index.ts';
-import { createTransport, type Transport } from '../packages/node-agent/src/transport/index.ts';
+import { signerOf } from '../packages/node-agent/src/member/identity/keys/index.ts';
+import type { OpenedState } from '../packages/node-agent/src/member/store/index.ts';
+import {
+  createTransport,
+  type Transport,
+} from '../packages/node-agent/src/member/transport/index.ts';
 
 export type SyntheticMember = Guardian & { readonly signer: Signer };
 

@@ -8,7 +8,7 @@ import type { Place, Update } from '../../packages/core/src/replica/index.ts';
 import { encodeUpdate } from '../../packages/core/src/replica/wire.ts';
 import { must } from '../../packages/core/src/result.ts';
 import type { Disk } from '../../packages/core/src/testing/index.ts';
-import { Compressor } from '../../packages/node-agent/src/transport/compression.ts';
+import { Compressor } from '../../packages/node-agent/src/member/transport/compression.ts';
 
 /** The CBOR library is a dependency of core alone. */
 const cborg = new URL('../../packages/core/node_modules/cborg/cborg.js', import.meta.url);

@@ -7,8 +7,8 @@ import { wrapInEnvelope } from '../../packages/core/src/replica/envelope.ts';
 import type { Place, Update, Vector } from '../../packages/core/src/replica/index.ts';
 import { encodeUpdate, encodeVector, type YjsItem } from '../../packages/core/src/replica/wire.ts';
 import type { Parcel } from '../../packages/core/src/testing/index.ts';
-import { Compressor } from '../../packages/node-agent/src/transport/compression.ts';
-import { gossipTopic } from '../../packages/node-agent/src/transport/protocols.ts';
+import { Compressor } from '../../packages/node-agent/src/member/transport/compression.ts';
+import { gossipTopic } from '../../packages/node-agent/src/member/transport/protocols.ts';
 
 type Message = Extract<Parcel, { message: unknown }>['message'];
 

@@ -1,6 +1,6 @@
 // The least that any IPAM plugin costs: a driver that counts upwards, stores nothing and serves no names.
 import { once } from 'node:events';
-import { createCallServer } from '../../packages/node-agent/src/integrations/docker/serve.ts';
+import { createCallServer } from '../../packages/node-agent/src/runtimes/docker/serve.ts';
 import { textOrEmpty } from '../../packages/node-agent/src/support/files.ts';
 import type { Cleanup } from '../../tests/support/cleanup.ts';
 import { logProgress } from '../page.ts';

@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { bookPool } from '../../packages/core/src/book/index.ts';
 import { attach } from '../../packages/core/src/claims/allocation/attach.ts';
 import { askForBlock, runPlace } from '../../packages/core/src/claims/index.ts';
-import { nodeFiles, readBootId } from '../../packages/node-agent/src/rundir/index.ts';
+import { nodeFiles, readBootId } from '../../packages/node-agent/src/containers/rundir/index.ts';
 import { startAgent } from '../../tests/support/agentProcess.ts';
 import type { Cleanup } from '../../tests/support/cleanup.ts';
 import { freePort } from '../../tests/support/freePort.ts';

@@ -5,10 +5,14 @@ import { must, ok } from '@hedgerow/core';
 import type { Body, CommandBatch, Message } from '../../packages/core/src/nameLog/messages.ts';
 import { type Entry, keyOf, type Row } from '../../packages/core/src/nameLog/rows.ts';
 import type { NameCommand } from '../../packages/core/src/nameLog/types.ts';
-import { createStore, openStore, type Store } from '../../packages/node-agent/src/store/index.ts';
-import { contents, persistNames } from '../../packages/node-agent/src/store/testStores.ts';
+import {
+  createStore,
+  openStore,
+  type Store,
+} from '../../packages/node-agent/src/member/store/index.ts';
+import { contents, persistNames } from '../../packages/node-agent/src/member/store/testStores.ts';
+import { keyOf as agentKeyOf } from '../../packages/node-agent/src/member/transport/testPeers.ts';
 import { nextTurn, oncePerTurn } from '../../packages/node-agent/src/support/turns.ts';
-import { keyOf as agentKeyOf } from '../../packages/node-agent/src/transport/testPeers.ts';
 import { serve } from '../../tests/support/remote.ts';
 import { type Link, type LinkName, links, type Send } from './bareLinks.ts';
 import { newName, newValue, timeCalls } from './subject.ts';

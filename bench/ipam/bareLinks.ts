@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline';
 import { must } from '@hedgerow/core';
 import type { Message } from '../../packages/core/src/nameLog/messages.ts';
 import { decodeMessage, encodeMessage } from '../../packages/core/src/nameLog/wire.ts';
-import { startPeer } from '../../packages/node-agent/src/transport/testPeers.ts';
+import { startPeer } from '../../packages/node-agent/src/member/transport/testPeers.ts';
 
 export type Send = (message: Message) => void;
 

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { Message } from '../../packages/core/src/cluster/index.ts';
 import { must } from '../../packages/core/src/index.ts';
-import type { Transport } from '../../packages/node-agent/src/transport/index.ts';
+import type { Transport } from '../../packages/node-agent/src/member/transport/index.ts';
 import { type AgentProcess, startAgent } from '../../tests/support/agentProcess.ts';
 import type { Cleanup } from '../../tests/support/cleanup.ts';
 import { usageOf } from '../../tests/support/processUsage.ts';

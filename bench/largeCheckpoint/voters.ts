@@ -15,9 +15,9 @@ import {
   type YjsReplica,
 } from '../../packages/core/src/replica/index.ts';
 import { encodeUpdate } from '../../packages/core/src/replica/wire.ts';
-import { storedGenesis } from '../../packages/node-agent/src/agent/runtime/storedSet.ts';
-import { keyFromSeed, signerOf } from '../../packages/node-agent/src/identity/keys/index.ts';
-import type { OpenedState } from '../../packages/node-agent/src/store/index.ts';
+import { keyFromSeed, signerOf } from '../../packages/node-agent/src/member/identity/keys/index.ts';
+import { storedGenesis } from '../../packages/node-agent/src/member/runtime/storedSet.ts';
+import type { OpenedState } from '../../packages/node-agent/src/member/store/index.ts';
 import { joinEntries, type SyntheticMember } from '../synthetic.ts';
 
 /** The length of a synthetic member's log once it has joined. */

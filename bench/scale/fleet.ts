@@ -3,7 +3,7 @@ import { cpSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { must } from '../../packages/core/src/index.ts';
-import { openAllocator } from '../../packages/node-agent/src/allocator/index.ts';
+import { openAllocator } from '../../packages/node-agent/src/containers/allocator/index.ts';
 import type { Cleanup } from '../../tests/support/cleanup.ts';
 import { createNode } from '../../tests/support/testNode.ts';
 import { logProgress, median } from '../page.ts';

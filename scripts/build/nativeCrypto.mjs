@@ -23,5 +23,5 @@ export { sha256 as digest };
 /** There is no WebAssembly instance to make. */
 export function newInstance() {}
 
-/** Noise constructs this class when it loads, but encrypts with the agent's `transport/noiseCrypto.ts`. */
+/** Noise constructs this class when it loads, but encrypts with the agent's `member/transport/noiseCrypto.ts`. */
 export class ChaCha20Poly1305 {}

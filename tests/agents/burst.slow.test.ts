@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { must } from '@hedgerow/core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { openAllocator } from '../../packages/node-agent/src/allocator/index.ts';
+import { openAllocator } from '../../packages/node-agent/src/containers/allocator/index.ts';
 import type { AgentProcess } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { addressOf } from '../support/cni.ts';

@@ -2,7 +2,7 @@
 import { must } from '@hedgerow/node-agent';
 import { afterEach, expect, it } from 'vitest';
 import { callAgent } from '../../packages/node-agent/src/api/client.ts';
-import { openState } from '../../packages/node-agent/src/store/index.ts';
+import { openState } from '../../packages/node-agent/src/member/store/index.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { addressOf } from '../support/cni.ts';
 import { createNodes, formCluster, startReady } from '../support/processCluster.ts';

@@ -9,8 +9,8 @@ import {
   listMarkers,
   renewMarker,
   wasCopied,
-} from '../../packages/node-agent/src/store/marker.ts';
-import { databasePath } from '../../packages/node-agent/src/store/store.ts';
+} from '../../packages/node-agent/src/member/store/marker.ts';
+import { databasePath } from '../../packages/node-agent/src/member/store/store.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { mountLossyDisk } from '../support/lossyDisk.ts';
 import { requires } from '../support/requires.ts';

@@ -7,11 +7,11 @@ import { join } from 'node:path';
 import { must } from '@hedgerow/core';
 import { adviceFor } from '@hedgerow/core/internal/diagnostics';
 import { afterEach, describe, expect, it } from 'vitest';
+import { openState } from '../../packages/node-agent/src/member/store/index.ts';
 import {
   readInterruptedRuns,
   writeInterruptedRuns,
-} from '../../packages/node-agent/src/integrations/restart/shutdownRecord.ts';
-import { openState } from '../../packages/node-agent/src/store/index.ts';
+} from '../../packages/node-agent/src/runtimes/restart/shutdownRecord.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { addressOf } from '../support/cni.ts';
 import { mountLossyDisk } from '../support/lossyDisk.ts';

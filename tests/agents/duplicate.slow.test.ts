@@ -2,7 +2,7 @@
 
 import { type Agent, must } from '@hedgerow/node-agent';
 import { afterEach, expect, it } from 'vitest';
-import { statusTables } from '../../packages/node-agent/src/api/map/takeSnapshot.ts';
+import { statusTables } from '../../packages/node-agent/src/map/takeSnapshot.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { embedCluster, fastTuning, quickOptions, start } from '../support/embedded.ts';
 import { createHome, createNode } from '../support/testNode.ts';

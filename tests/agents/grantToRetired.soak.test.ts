@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { must } from '@hedgerow/core';
 import { addressAt, contains, formatAddress, prefixOf, sizeNumber } from '@hedgerow/core/address';
 import { afterEach, expect, it } from 'vitest';
-import { openState } from '../../packages/node-agent/src/store/index.ts';
+import { openState } from '../../packages/node-agent/src/member/store/index.ts';
 import { CheckpointCluster } from '../support/checkpointCluster.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { createNode } from '../support/testNode.ts';

@@ -3,7 +3,7 @@
 import { must } from '@hedgerow/core';
 import { type Agent, type AgentOptions, createAgent } from '@hedgerow/node-agent';
 import { afterEach, expect, it } from 'vitest';
-import { openAllocator } from '../../packages/node-agent/src/allocator/index.ts';
+import { openAllocator } from '../../packages/node-agent/src/containers/allocator/index.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import {
   embedCluster,

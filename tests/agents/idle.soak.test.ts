@@ -3,7 +3,7 @@
 
 import type { Message } from '@hedgerow/core/internal/cluster';
 import { expect, it, vi } from 'vitest';
-import { Sessions } from '../../packages/node-agent/src/transport/sessions.ts';
+import { Sessions } from '../../packages/node-agent/src/member/transport/sessions.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { embedCluster, quickOptions, serializedView } from '../support/embedded.ts';
 import { createHome } from '../support/testNode.ts';

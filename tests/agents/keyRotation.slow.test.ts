@@ -2,7 +2,7 @@
 import { must } from '@hedgerow/core';
 import { joinCluster } from '@hedgerow/node-agent';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { applyTokenToMember } from '../../packages/node-agent/src/agent/operations/members.ts';
+import { applyTokenToMember } from '../../packages/node-agent/src/member/operations/members.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import {
   fastTuning,

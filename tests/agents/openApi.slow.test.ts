@@ -24,7 +24,7 @@ import {
   createKey,
   loadAuthorityKey,
   signerOf,
-} from '../../packages/node-agent/src/identity/keys/index.ts';
+} from '../../packages/node-agent/src/member/identity/keys/index.ts';
 import { CheckpointCluster } from '../support/checkpointCluster.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { until } from '../support/until.ts';

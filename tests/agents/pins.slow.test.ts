@@ -6,10 +6,13 @@ import { contains, prefixOf } from '@hedgerow/core/address';
 import { signGiveUp } from '@hedgerow/core/internal/entries';
 import type { Agent, AgentOptions } from '@hedgerow/node-agent';
 import { afterEach, expect, it, vi } from 'vitest';
-import { authorityKeyPath } from '../../packages/node-agent/src/agent/index.ts';
-import { joinAsNewMember } from '../../packages/node-agent/src/agent/setup/rejoin.ts';
 import { statusText } from '../../packages/node-agent/src/cli/text/statusText.ts';
-import { loadAuthorityKey, signerOf } from '../../packages/node-agent/src/identity/keys/index.ts';
+import {
+  loadAuthorityKey,
+  signerOf,
+} from '../../packages/node-agent/src/member/identity/keys/index.ts';
+import { authorityKeyPath } from '../../packages/node-agent/src/member/index.ts';
+import { joinAsNewMember } from '../../packages/node-agent/src/member/setup/rejoin.ts';
 import { addPool } from '../support/authorityActions.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import {

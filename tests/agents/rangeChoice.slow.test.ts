@@ -1,7 +1,7 @@
 // Tests the sizes of ranges, the choice of ranges and addresses, values, and changes of pools, with real peers.
 import { createAgent, joinCluster, must, type Ranges } from '@hedgerow/node-agent';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import type { OwnRanges } from '../../packages/node-agent/src/agent/runtime/ownRanges.ts';
+import type { OwnRanges } from '../../packages/node-agent/src/ranges/ownRanges.ts';
 import {
   listed,
   listen,

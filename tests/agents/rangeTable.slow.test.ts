@@ -2,9 +2,9 @@
 import { existsSync } from 'node:fs';
 import { type Agent, createAgent, initCluster, joinCluster, must } from '@hedgerow/node-agent';
 import { afterEach, expect, it, vi } from 'vitest';
-import * as mixedKinds from '../../packages/node-agent/src/agent/admission/mixedKinds.ts';
-import * as nodeRoutes from '../../packages/node-agent/src/agent/status/nodeRoutes.ts';
 import { runCommand } from '../../packages/node-agent/src/cli/testCli.ts';
+import * as mixedKinds from '../../packages/node-agent/src/member/admission/mixedKinds.ts';
+import * as nodeRoutes from '../../packages/node-agent/src/member/status/nodeRoutes.ts';
 import { fastTuning } from '../support/embedded.ts';
 import { listed, listen, own, pods, refused, useRangePeers } from '../support/rangePeers.ts';
 import { until } from '../support/until.ts';

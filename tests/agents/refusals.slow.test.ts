@@ -14,7 +14,10 @@ import {
 import { createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { decodeToken, encodeToken } from '../../packages/node-agent/src/identity/token/index.ts';
+import {
+  decodeToken,
+  encodeToken,
+} from '../../packages/node-agent/src/member/identity/token/index.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { requires } from '../support/requires.ts';
 import type { RunResult } from '../support/run.ts';

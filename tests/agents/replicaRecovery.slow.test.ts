@@ -3,7 +3,7 @@ import { cpSync, readFileSync, renameSync } from 'node:fs';
 import { type Ipam, must } from '@hedgerow/node-agent';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import * as deciding from '../../packages/node-agent/src/library/replicas/decide.ts';
-import * as starting from '../../packages/node-agent/src/library/startMember.ts';
+import * as starting from '../../packages/node-agent/src/library/runningMember.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { createSite, untilMembersAre } from '../support/listedReplicas.ts';
 import { until } from '../support/until.ts';

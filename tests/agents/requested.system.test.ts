@@ -1,7 +1,7 @@
 // Requested addresses on three agents: dual stack, with single-address and larger blocks, through the plugin and the library.
 import { must } from '@hedgerow/core';
 import { afterAll, expect, it } from 'vitest';
-import { openAllocator } from '../../packages/node-agent/src/allocator/index.ts';
+import { openAllocator } from '../../packages/node-agent/src/containers/allocator/index.ts';
 import type { AgentProcess } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { callCni } from '../support/cni.ts';

@@ -20,7 +20,7 @@ import {
 } from '@hedgerow/node-agent';
 import { openAllocator } from '@hedgerow/node-agent/allocator';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { SharedNames } from '../../packages/node-agent/src/agent/runtime/sharedNames.ts';
+import { SharedNames } from '../../packages/node-agent/src/ipam/names/nameLog.ts';
 import { addPool, forceForget } from '../support/authorityActions.ts';
 import { generationOf } from '../support/checkpointCluster.ts';
 import { createCleanup } from '../support/cleanup.ts';

@@ -12,12 +12,12 @@ import {
   createStore,
   type NewStoreContents,
   type Store,
-} from '../../packages/node-agent/src/store/index.ts';
+} from '../../packages/node-agent/src/member/store/index.ts';
 import {
   contents,
   persistNames,
   TestStores,
-} from '../../packages/node-agent/src/store/testStores.ts';
+} from '../../packages/node-agent/src/member/store/testStores.ts';
 
 /** Each run creates a database, so the runs are few and have many rows. */
 const runs = { numRuns: 20 };

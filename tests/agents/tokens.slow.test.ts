@@ -4,8 +4,11 @@ import { join } from 'node:path';
 import { must } from '@hedgerow/core';
 import { type Agent, type AgentOptions, joinCluster } from '@hedgerow/node-agent';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { decodeToken, encodeToken } from '../../packages/node-agent/src/identity/token/index.ts';
-import { prepareKey } from '../../packages/node-agent/src/store/index.ts';
+import {
+  decodeToken,
+  encodeToken,
+} from '../../packages/node-agent/src/member/identity/token/index.ts';
+import { prepareKey } from '../../packages/node-agent/src/member/store/index.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { foundAndStart, joinAndStart, quickOptions } from '../support/embedded.ts';
 import { createHome } from '../support/testNode.ts';

@@ -6,9 +6,12 @@ import { encodeEntry, signProperties } from '@hedgerow/core/internal/entries';
 import type { Agent } from '@hedgerow/node-agent';
 import fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
-import type * as findings from '../../packages/node-agent/src/agent/runtime/findings.ts';
 import { createMetrics } from '../../packages/node-agent/src/api/metrics.ts';
-import { loadAuthorityKey, signerOf } from '../../packages/node-agent/src/identity/keys/index.ts';
+import type * as findings from '../../packages/node-agent/src/containers/findings.ts';
+import {
+  loadAuthorityKey,
+  signerOf,
+} from '../../packages/node-agent/src/member/identity/keys/index.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { addressOf } from '../support/cni.ts';
 import { createEmbeddedNode, type EmbeddedNode } from '../support/embeddedNode.ts';
@@ -21,13 +24,13 @@ function parsed(text: string) {
   return { text, address: must(parseAddress(text)) };
 }
 
-vi.mock('../../packages/node-agent/src/host/leaks/liveAddresses.ts', async (original) => ({
+vi.mock('../../packages/node-agent/src/containers/leaks/liveAddresses.ts', async (original) => ({
   ...(await original<object>()),
   scanAddresses: async () => ({
     addresses: host.live.map((text) => ({ ...parsed(text), process: '1' })),
   }),
 }));
-vi.mock('../../packages/node-agent/src/agent/runtime/findings.ts', async (original) => {
+vi.mock('../../packages/node-agent/src/containers/findings.ts', async (original) => {
   const real = await original<typeof findings>();
   const openFindings: typeof real.openFindings = async (...args) => {
     const store = await real.openFindings(...args);

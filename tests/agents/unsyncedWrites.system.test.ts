@@ -4,8 +4,8 @@ import { readdirSync, readFileSync, readlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path';
 import { must } from '@hedgerow/core';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { readToken } from '../../packages/node-agent/src/api/map/guard.ts';
 import { installFile } from '../../packages/node-agent/src/cli/installFile.ts';
+import { readToken } from '../../packages/node-agent/src/map/guard.ts';
 import {
   createDurably,
   linkDurably,

@@ -10,7 +10,7 @@ import {
   type TokenRoleAndUses,
 } from '../../packages/node-agent/src/cli/commands/up/nextHost.ts';
 import { reuseOrCreateToken } from '../../packages/node-agent/src/cli/commands/up/savedTokens.ts';
-import { decodeToken } from '../../packages/node-agent/src/identity/token/index.ts';
+import { decodeToken } from '../../packages/node-agent/src/member/identity/token/index.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { foundAndStart, quickOptions } from '../support/embedded.ts';
 import { createHome } from '../support/testNode.ts';

@@ -3,8 +3,8 @@
 
 import type { AddressPage } from '@hedgerow/node-agent';
 import type { Page } from 'playwright-core';
-import { emptySnapshot } from '../../packages/node-agent/src/api/map/history.ts';
-import type { MemberRow, Snapshot } from '../../packages/node-agent/src/api/map/snapshot.ts';
+import { emptySnapshot } from '../../packages/node-agent/src/map/history.ts';
+import type { MemberRow, Snapshot } from '../../packages/node-agent/src/map/snapshot.ts';
 
 const hosts = Array.from({ length: 150 }, (_, at) => ({
   at,

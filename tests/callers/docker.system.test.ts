@@ -1,7 +1,7 @@
 // Docker as docs/reference/docker.md sets it up, on hosts that share their pools.
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { NetworkPreviousAddresses } from '../../packages/node-agent/src/allocator/previous.ts';
+import { NetworkPreviousAddresses } from '../../packages/node-agent/src/containers/allocator/previous.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { logLines } from '../support/logLines.ts';
 import { requires } from '../support/requires.ts';

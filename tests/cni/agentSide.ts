@@ -14,7 +14,7 @@ import {
 import {
   createRunDirectory,
   type RunDirectory,
-} from '../../packages/node-agent/src/rundir/runDirectory.ts';
+} from '../../packages/node-agent/src/containers/rundir/runDirectory.ts';
 import { bootId } from './runDirectory.ts';
 import { memoryDir } from './tempDirectories.ts';
 

@@ -11,11 +11,11 @@ import { publishBlock, publishPool } from '@hedgerow/core/internal/claims';
 import { parsePoolSpec } from '@hedgerow/core/internal/pool';
 import { afterAll, describe, expect, it } from 'vitest';
 import { createTestNode, envOf } from '../../packages/cni/src/testPort.ts';
-import { buildNewNetwork } from '../../packages/node-agent/src/integrations/import/newIpam.ts';
+import { buildNewNetwork } from '../../packages/node-agent/src/migration/import/newIpam.ts';
 import {
   readLeases,
   readOldNetwork,
-} from '../../packages/node-agent/src/integrations/import/oldNetwork.ts';
+} from '../../packages/node-agent/src/migration/import/oldNetwork.ts';
 import { debianPluginDir } from '../support/cni.ts';
 import { requires } from '../support/requires.ts';
 

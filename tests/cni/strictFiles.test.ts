@@ -19,7 +19,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { nodeFiles as plugins } from '@hedgerow/cni';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { nodeFiles as agents } from '../../packages/node-agent/src/rundir/nodeFiles.ts';
+import { nodeFiles as agents } from '../../packages/node-agent/src/containers/rundir/nodeFiles.ts';
 
 let base = '';
 const at = (name: string): string => join(base, name);

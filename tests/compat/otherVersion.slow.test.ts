@@ -9,15 +9,15 @@ import {
   keyFromSeed,
   loadAuthorityKey,
   signerOf,
-} from '../../packages/node-agent/src/identity/keys/index.ts';
+} from '../../packages/node-agent/src/member/identity/keys/index.ts';
 import {
   decodeToken,
   signBearerProof,
-} from '../../packages/node-agent/src/identity/token/index.ts';
-import { authorityKeyPath, openState } from '../../packages/node-agent/src/store/index.ts';
-import { directProtocolVersions } from '../../packages/node-agent/src/transport/directVersions.ts';
-import { requestJoin } from '../../packages/node-agent/src/transport/index.ts';
-import { closeAll, startPeer } from '../../packages/node-agent/src/transport/testPeers.ts';
+} from '../../packages/node-agent/src/member/identity/token/index.ts';
+import { authorityKeyPath, openState } from '../../packages/node-agent/src/member/store/index.ts';
+import { directProtocolVersions } from '../../packages/node-agent/src/member/transport/directVersions.ts';
+import { requestJoin } from '../../packages/node-agent/src/member/transport/index.ts';
+import { closeAll, startPeer } from '../../packages/node-agent/src/member/transport/testPeers.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { embedCluster, joinAndStart, quickOptions } from '../support/embedded.ts';
 import { createHome } from '../support/testNode.ts';

@@ -108,7 +108,9 @@ async function recordMessages({ tree }: ReleaseBuild): Promise<NonNullable<Recor
   const { messages } = await import(join(codec, 'messages.fixture.ts'));
   const { decodeMessage, encodeMessage } = await import(join(codec, 'message.ts'));
   const { sample } = createRequire(join(codec, 'message.ts'))('fast-check');
-  const protocols = await import(join(tree, 'packages/node-agent/dist/transport/protocols.js'));
+  const protocols = await import(
+    join(tree, 'packages/node-agent/dist/member/transport/protocols.js')
+  );
   const encoded = messages.flatMap(([, arbitrary]: readonly unknown[]) =>
     sample(arbitrary, { seed: 1, numRuns: 30 })
       .map((message: unknown) => Buffer.from(encodeMessage(message)).toString('base64'))

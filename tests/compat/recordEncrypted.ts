@@ -30,7 +30,9 @@ export async function recordEncrypted(
   await second.join(token);
   const agents = [founder, second.start('--routes=wireguard')];
 
-  const keys = await import(join(build.tree, 'packages/node-agent/dist/identity/keys/index.js'));
+  const keys = await import(
+    join(build.tree, 'packages/node-agent/dist/member/identity/keys/index.js')
+  );
   const tunnelKeys: Record<string, string> = {};
   for (const node of [first, second]) {
     const { member, network } = await until('the peer has announced its key', async () => {

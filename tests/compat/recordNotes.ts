@@ -72,15 +72,15 @@ const samples = {
 export async function recordNotes({ tree }: ReleaseBuild, folder: string): Promise<RecordedNotes> {
   const load = (path: string) => import(join(tree, 'packages/node-agent/dist', path));
   const { openReplicaNotes } = await load('library/replicas/notes.js');
-  const { writeArchives } = await load('agent/setup/archivedNames.js');
-  const { writeBridgeRestrictions } = await load('host/network/firewall/closedBridges.js');
-  const { storeClones } = await load('store/clones.js');
-  const { writeCopies } = await load('host/dns/copiesFile.js');
+  const { writeArchives } = await load('ipam/names/archivedNames.js');
+  const { writeBridgeRestrictions } = await load('network/firewall/closedBridges.js');
+  const { storeClones } = await load('member/store/clones.js');
+  const { writeCopies } = await load('dns/copiesFile.js');
   const { installedRoutesVariable, saveRecordedRoutes } = await load(
     'cli/config/installedRoutes.js',
   );
-  const { storeContacts } = await load('agent/runtime/latestToken.js');
-  const { openTimers, writeRoster } = await load('integrations/nodeLifecycle/rosterStore.js');
+  const { storeContacts } = await load('member/runtime/latestToken.js');
+  const { openTimers, writeRoster } = await load('kubernetes/nodeLifecycle/rosterStore.js');
 
   openReplicaNotes(folder).value.update(samples.replicas);
   writeArchives(folder, samples.archives);

@@ -42,7 +42,7 @@ export async function recordReplies(build: ReleaseBuild): Promise<RecordedReplie
 async function healthReply({ tree }: ReleaseBuild): Promise<string> {
   const root = join(tree, 'packages/node-agent');
   const { encode } = await import(join(root, 'node_modules/cborg/cborg.js'));
-  const { queryHealth } = await import(join(root, 'dist/agent/status/nodeHealth.js'));
+  const { queryHealth } = await import(join(root, 'dist/member/status/nodeHealth.js'));
   const reply = Buffer.from(encode(health)).toString('base64');
   if (!isDeepStrictEqual(await queryHealth(partsWithHealthReply(member, reply), member), health))
     throw new Error('Correct the sample of health in recordReplies.ts.');
@@ -50,7 +50,7 @@ async function healthReply({ tree }: ReleaseBuild): Promise<string> {
 }
 
 async function namesReply({ tree }: ReleaseBuild): Promise<string> {
-  const source = join(tree, 'packages/node-agent/dist/agent/tasks/dnsExchange.js');
+  const source = join(tree, 'packages/node-agent/dist/dns/exchange.js');
   const { NameExchange } = await import(source);
   const exchange = new NameExchange({
     self: member,

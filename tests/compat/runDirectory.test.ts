@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { must } from '@hedgerow/core';
 import { layoutVersion } from '@hedgerow/core/internal/claims';
 import { afterEach, describe, expect, it } from 'vitest';
-import { openAllocator } from '../../packages/node-agent/src/allocator/index.ts';
+import { openAllocator } from '../../packages/node-agent/src/containers/allocator/index.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { callCni } from '../support/cni.ts';
 import { createHome, hedgerowIpam } from '../support/testNode.ts';

@@ -16,35 +16,35 @@ import {
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { cordonedMembers } from '../../packages/core/src/entries/drainOrder.ts';
 import { decodeMessage } from '../../packages/core/src/nameLog/wire.ts';
-import { VerifiedVoteCache } from '../../packages/node-agent/src/agent/runtime/checkedVotes.ts';
-import { loadContacts } from '../../packages/node-agent/src/agent/runtime/latestToken.ts';
-import {
-  openReplicatedSet,
-  storedGenesis,
-} from '../../packages/node-agent/src/agent/runtime/storedSet.ts';
-import { readArchives } from '../../packages/node-agent/src/agent/setup/archivedNames.ts';
-import { queryHealth } from '../../packages/node-agent/src/agent/status/nodeHealth.ts';
-import { NameExchange } from '../../packages/node-agent/src/agent/tasks/dnsExchange.ts';
 import { loadConfig } from '../../packages/node-agent/src/cli/config/index.ts';
 import { recordedRoutes } from '../../packages/node-agent/src/cli/config/installedRoutes.ts';
 import { silentLog } from '../../packages/node-agent/src/contract/log.ts';
-import { readCopies } from '../../packages/node-agent/src/host/dns/copiesFile.ts';
-import { readBridgeRestrictions } from '../../packages/node-agent/src/host/network/index.ts';
+import { readCopies } from '../../packages/node-agent/src/dns/copiesFile.ts';
+import { NameExchange } from '../../packages/node-agent/src/dns/exchange.ts';
+import { readArchives } from '../../packages/node-agent/src/ipam/names/archivedNames.ts';
+import {
+  openTimers,
+  readRoster,
+} from '../../packages/node-agent/src/kubernetes/nodeLifecycle/rosterStore.ts';
+import { openReplicaNotes } from '../../packages/node-agent/src/library/replicas/notes.ts';
 import {
   loadAuthorityKey,
   signerOf,
   tunnelKeyOf,
   verify,
-} from '../../packages/node-agent/src/identity/keys/index.ts';
+} from '../../packages/node-agent/src/member/identity/keys/index.ts';
+import { VerifiedVoteCache } from '../../packages/node-agent/src/member/runtime/checkedVotes.ts';
+import { loadContacts } from '../../packages/node-agent/src/member/runtime/latestToken.ts';
 import {
-  openTimers,
-  readRoster,
-} from '../../packages/node-agent/src/integrations/nodeLifecycle/rosterStore.ts';
-import { openReplicaNotes } from '../../packages/node-agent/src/library/replicas/notes.ts';
-import { loadClones } from '../../packages/node-agent/src/store/clones.ts';
-import { databasePath, openState } from '../../packages/node-agent/src/store/index.ts';
-import { createTablesSql } from '../../packages/node-agent/src/store/schema.ts';
-import { directProtocolVersions } from '../../packages/node-agent/src/transport/directVersions.ts';
+  openReplicatedSet,
+  storedGenesis,
+} from '../../packages/node-agent/src/member/runtime/storedSet.ts';
+import { queryHealth } from '../../packages/node-agent/src/member/status/nodeHealth.ts';
+import { loadClones } from '../../packages/node-agent/src/member/store/clones.ts';
+import { databasePath, openState } from '../../packages/node-agent/src/member/store/index.ts';
+import { createTablesSql } from '../../packages/node-agent/src/member/store/schema.ts';
+import { directProtocolVersions } from '../../packages/node-agent/src/member/transport/directVersions.ts';
+import { readBridgeRestrictions } from '../../packages/node-agent/src/network/index.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';

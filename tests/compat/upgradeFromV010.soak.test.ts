@@ -3,7 +3,7 @@
 import { must } from '@hedgerow/core';
 import { contains, parseAddress, prefixOf } from '@hedgerow/core/address';
 import { afterEach, describe, expect, it } from 'vitest';
-import { readExport } from '../../packages/node-agent/src/integrations/releaseV010/index.ts';
+import { readExport } from '../../packages/node-agent/src/migration/releaseV010/index.ts';
 import type { AgentProcess } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { releaseBuild } from '../support/releases.ts';

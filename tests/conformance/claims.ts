@@ -68,11 +68,4 @@ interface RequestClaims {
 
 /** What a rule can ask for: claims, versions and verbs that the plugin's list has, a tool of this machine. */
 export type Prerequisite =
-  | keyof Claims
-  | RequestMethod
-  | 'CHECK'
-  | 'GC'
-  | 'STATUS'
-  | 'before 1.0.0'
-  | '1.0.0'
-  | 'strace';
+  keyof Claims | RequestMethod | 'CHECK' | 'GC' | 'STATUS' | 'before 1.0.0' | '1.0.0' | 'strace';

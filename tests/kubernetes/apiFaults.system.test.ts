@@ -9,7 +9,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import {
   openKubernetes,
   watchNodes,
-} from '../../packages/node-agent/src/integrations/kubernetes/index.ts';
+} from '../../packages/node-agent/src/kubernetes/client/index.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { requires } from '../support/requires.ts';
 import { createHome } from '../support/testNode.ts';

@@ -4,7 +4,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { withoutServerFields } from '../../packages/node-agent/src/integrations/import/serverFields.ts';
+import { withoutServerFields } from '../../packages/node-agent/src/migration/import/serverFields.ts';
 import { openPage } from '../callers/docPage.ts';
 import { debianPluginDir } from '../support/cni.ts';
 import { requires } from '../support/requires.ts';

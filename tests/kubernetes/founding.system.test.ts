@@ -7,7 +7,7 @@ import { must } from '@hedgerow/core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { callAgent } from '../../packages/node-agent/src/api/index.ts';
 import type { MemberReport } from '../../packages/node-agent/src/contract/members.ts';
-import { decodeToken } from '../../packages/node-agent/src/identity/token/index.ts';
+import { decodeToken } from '../../packages/node-agent/src/member/identity/token/index.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { addressOf, callCni, debianPluginDir } from '../support/cni.ts';
 import { canPing, createLan, type Lan } from '../support/namespaces.ts';

@@ -1,7 +1,7 @@
 // Hosts without configured addresses: which addresses they announce, and what happens when those change.
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { decodeToken } from '../../packages/node-agent/src/identity/token/index.ts';
+import { decodeToken } from '../../packages/node-agent/src/member/identity/token/index.ts';
 import type { AgentProcess } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { cutOff, type HostNode, shortTimerFlags } from '../support/hostCluster.ts';

@@ -7,8 +7,8 @@ import {
   type KernelAccess,
   type KernelInputs,
   realKernel,
-} from '../../packages/node-agent/src/host/network/index.ts';
-import { testInputs, testPools } from '../../packages/node-agent/src/host/network/testKernel.ts';
+} from '../../packages/node-agent/src/network/index.ts';
+import { testInputs, testPools } from '../../packages/node-agent/src/network/testKernel.ts';
 import type { Cleanup } from '../support/cleanup.ts';
 import { addNamespace, type Namespace } from '../support/namespaces.ts';
 import { enableForwarding, shellIn } from '../support/subnets.ts';

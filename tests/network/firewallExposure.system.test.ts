@@ -4,14 +4,14 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import {
   checkTransit,
   gatherTransitDrops,
-} from '../../packages/node-agent/src/cli/doctor/firewall/transit.ts';
+} from '../../packages/node-agent/src/network/doctor/firewall/transit.ts';
 import {
   applyState,
   desiredState,
   type KernelInputs,
   tunnelRouteBuilder,
-} from '../../packages/node-agent/src/host/network/index.ts';
-import { testInputs, testPools } from '../../packages/node-agent/src/host/network/testKernel.ts';
+} from '../../packages/node-agent/src/network/index.ts';
+import { testInputs, testPools } from '../../packages/node-agent/src/network/testKernel.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { readEchoCount } from '../support/echoes.ts';
 import type { Namespace } from '../support/namespaces.ts';

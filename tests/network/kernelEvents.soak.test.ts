@@ -17,7 +17,7 @@ import { sandboxPrograms, unitSandbox } from './shippedSandbox.ts';
 
 const binaries = [...sandboxPrograms, 'ip', 'nft', 'iptables', 'ping', 'sysctl', hedgerowIpam];
 const source = new URL(
-  '../../packages/node-agent/src/host/network/kernel/kernelEvents.ts',
+  '../../packages/node-agent/src/network/kernel/kernelEvents.ts',
   import.meta.url,
 );
 /** Prints the scope of each change. Only its input keeps it alive, and any input stops the watch. */

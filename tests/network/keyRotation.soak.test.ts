@@ -1,7 +1,7 @@
 // A pause or a partition can be long enough to lose the notice of a key rotation, and too short to end a connection.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, expect, it } from 'vitest';
-import { roundTripsTimeoutMs } from '../../packages/node-agent/src/transport/protocols.ts';
+import { roundTripsTimeoutMs } from '../../packages/node-agent/src/member/transport/protocols.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { createHostCluster, type HostNode } from '../support/hostCluster.ts';
 import { requires } from '../support/requires.ts';

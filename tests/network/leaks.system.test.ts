@@ -5,12 +5,12 @@ import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ok } from '@hedgerow/core';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { machineNamespaces } from '../../packages/node-agent/src/host/leaks/index.ts';
+import { machineNamespaces } from '../../packages/node-agent/src/containers/leaks/index.ts';
 import {
   createRunDirectory,
   nodeFiles,
   type RunDirectory,
-} from '../../packages/node-agent/src/rundir/index.ts';
+} from '../../packages/node-agent/src/containers/rundir/index.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { addressOf, callCni } from '../support/cni.ts';
 import { requires } from '../support/requires.ts';
@@ -226,7 +226,7 @@ describe.skipIf(blocked)('leak collection', () => {
 
 test.skipIf(blocked)('a namespace scan without root reports that it is blind', async () => {
   const script = `
-    const { machineNamespaces } = await import('${new URL('../../packages/node-agent/src/host/leaks/namespaces.ts', import.meta.url)}');
+    const { machineNamespaces } = await import('${new URL('../../packages/node-agent/src/containers/leaks/namespaces.ts', import.meta.url)}');
     console.log(JSON.stringify([await machineNamespaces.inUse(), machineNamespaces.directory('/root')]));`;
   const cleanup = createCleanup();
   const home = createHome(cleanup);

@@ -5,8 +5,8 @@ import {
   dockerNamesFileText,
   dockerNamesPath,
   endpointKey,
-} from '../../packages/node-agent/src/host/dns/dockerFile.ts';
-import { replaceFile } from '../../packages/node-agent/src/host/dns/hostsFiles.ts';
+} from '../../packages/node-agent/src/dns/dockerFile.ts';
+import { replaceFile } from '../../packages/node-agent/src/dns/hostsFiles.ts';
 import type { Cleanup } from '../support/cleanup.ts';
 import type { Namespace } from '../support/namespaces.ts';
 import { shellIn } from '../support/subnets.ts';

@@ -5,13 +5,13 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { type RunPlace, runPlace } from '@hedgerow/core/internal/claims';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { netnsPathByLiveAddress } from '../../packages/node-agent/src/host/leaks/liveAddresses.ts';
-import { machineNamespaces } from '../../packages/node-agent/src/host/leaks/namespaces.ts';
+import { netnsPathByLiveAddress } from '../../packages/node-agent/src/containers/leaks/liveAddresses.ts';
+import { machineNamespaces } from '../../packages/node-agent/src/containers/leaks/namespaces.ts';
 import {
   addressesInSandboxes,
   mountedSandboxes,
   recordSandboxes,
-} from '../../packages/node-agent/src/host/leaks/sandboxes.ts';
+} from '../../packages/node-agent/src/containers/leaks/sandboxes.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { requires } from '../support/requires.ts';
 import { mustRun, run } from '../support/run.ts';

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import {
   checkSavedRulesets,
   unloadableRulesets,
-} from '../../packages/node-agent/src/cli/doctor/firewall/savedRuleset.ts';
+} from '../../packages/node-agent/src/network/doctor/firewall/savedRuleset.ts';
 import {
   applyState,
   desiredState,
@@ -12,8 +12,8 @@ import {
   type KernelState,
   type Outcome,
   realKernel,
-} from '../../packages/node-agent/src/host/network/index.ts';
-import { testInputs, testPools } from '../../packages/node-agent/src/host/network/testKernel.ts';
+} from '../../packages/node-agent/src/network/index.ts';
+import { testInputs, testPools } from '../../packages/node-agent/src/network/testKernel.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { addNamespace, type Namespace } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { requires } from '../support/requires.ts';
 import { mustRun } from '../support/run.ts';
 
-const source = new URL('../../packages/node-agent/src/host/network/', import.meta.url);
+const source = new URL('../../packages/node-agent/src/network/', import.meta.url);
 
 /** The tables that the agents of the given clusters write in a new namespace. */
 async function tablesAfter(clusters: readonly number[]): Promise<readonly string[]> {

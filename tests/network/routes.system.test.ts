@@ -4,12 +4,12 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import {
   type KernelAccess,
   realKernel,
-} from '../../packages/node-agent/src/host/network/kernel/access.ts';
-import type { RouteProblem } from '../../packages/node-agent/src/host/network/kernel/repair.ts';
-import { runIp } from '../../packages/node-agent/src/host/network/kernel/runIp.ts';
-import type { DesiredRoutes } from '../../packages/node-agent/src/host/network/routes/desired.ts';
-import { routeProtocol } from '../../packages/node-agent/src/host/network/routes/kernel.ts';
-import { planRoutes } from '../../packages/node-agent/src/host/network/routes/routes.ts';
+} from '../../packages/node-agent/src/network/kernel/access.ts';
+import type { RouteProblem } from '../../packages/node-agent/src/network/kernel/repair.ts';
+import { runIp } from '../../packages/node-agent/src/network/kernel/runIp.ts';
+import type { DesiredRoutes } from '../../packages/node-agent/src/network/routes/desired.ts';
+import { routeProtocol } from '../../packages/node-agent/src/network/routes/kernel.ts';
+import { planRoutes } from '../../packages/node-agent/src/network/routes/routes.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { createLan, type Host, ip } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';

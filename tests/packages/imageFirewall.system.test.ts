@@ -7,9 +7,9 @@ import {
   type KernelAccess,
   type Outcome,
   realKernel,
-} from '../../packages/node-agent/src/host/network/index.ts';
-import type { KernelInputs } from '../../packages/node-agent/src/host/network/state.ts';
-import { testInputs, testPools } from '../../packages/node-agent/src/host/network/testKernel.ts';
+} from '../../packages/node-agent/src/network/index.ts';
+import type { KernelInputs } from '../../packages/node-agent/src/network/state.ts';
+import { testInputs, testPools } from '../../packages/node-agent/src/network/testKernel.ts';
 import { installBaseSystem } from '../../scripts/package/contents/baseSystem.ts';
 import { targets } from '../../scripts/package/targets.ts';
 import { createCleanup } from '../support/cleanup.ts';

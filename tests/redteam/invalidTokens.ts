@@ -1,8 +1,8 @@
 // Tokens that a sponsor rejects, by the code of its refusal.
 
 import { must } from '@hedgerow/core';
-import { createKey } from '../../packages/node-agent/src/identity/keys/index.ts';
-import { decodeToken } from '../../packages/node-agent/src/identity/token/index.ts';
+import { createKey } from '../../packages/node-agent/src/member/identity/keys/index.ts';
+import { decodeToken } from '../../packages/node-agent/src/member/identity/token/index.ts';
 import { mustRun } from '../support/run.ts';
 import { hedgerow, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';

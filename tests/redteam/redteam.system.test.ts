@@ -6,7 +6,11 @@ import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
 import { must } from '@hedgerow/core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { keyFromSeed, loadKey, seedOf } from '../../packages/node-agent/src/identity/keys/index.ts';
+import {
+  keyFromSeed,
+  loadKey,
+  seedOf,
+} from '../../packages/node-agent/src/member/identity/keys/index.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { addressOf, callCni } from '../support/cni.ts';
 import { requires } from '../support/requires.ts';

@@ -14,8 +14,8 @@ import {
 import { decodeGenesis, genesisRecords } from '@hedgerow/core/internal/membership';
 import { yjsEncoding } from '@hedgerow/core/internal/replica';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { signerOf } from '../../packages/node-agent/src/identity/keys/index.ts';
-import { openState } from '../../packages/node-agent/src/store/index.ts';
+import { signerOf } from '../../packages/node-agent/src/member/identity/keys/index.ts';
+import { openState } from '../../packages/node-agent/src/member/store/index.ts';
 import type { AgentProcess } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { createNodes, formCluster, startReady, untilGuarded } from '../support/processCluster.ts';

@@ -4,7 +4,7 @@ import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
-import { databasePath } from '../../packages/node-agent/src/store/index.ts';
+import { databasePath } from '../../packages/node-agent/src/member/store/index.ts';
 
 const tables = ['meta', 'register', 'updates', 'notes', 'acceptors', 'tokens', 'token_uses'];
 

@@ -10,7 +10,7 @@ import {
   survivableFaultEvents,
 } from '@hedgerow/core/testing';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { SharedNames } from '../../packages/node-agent/src/agent/runtime/sharedNames.ts';
+import { SharedNames } from '../../packages/node-agent/src/ipam/names/nameLog.ts';
 import { devicePool } from '../../packages/node-agent/src/testing/nameLog/pool.ts';
 import {
   nameLogLivenessChecker,

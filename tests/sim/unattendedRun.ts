@@ -8,7 +8,7 @@ import {
   type SimNode,
   tellForget,
 } from '@hedgerow/core/testing';
-import { observationIntervalMs } from '../../packages/node-agent/src/agent/forgetting/unattended.ts';
+import { observationIntervalMs } from '../../packages/node-agent/src/member/forgetting/unattended.ts';
 import { createForgetPolicy } from '../../packages/node-agent/src/testing/forgetAfter.ts';
 
 const minute = 60_000;

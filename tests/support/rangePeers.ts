@@ -3,7 +3,7 @@ import { cpSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { must, openRanges, type Ranges, type RangesOptions } from '@hedgerow/node-agent';
 import { afterEach, beforeEach, vi } from 'vitest';
-import { OwnRanges } from '../../packages/node-agent/src/agent/runtime/ownRanges.ts';
+import { OwnRanges } from '../../packages/node-agent/src/ranges/ownRanges.ts';
 import { createCleanup } from './cleanup.ts';
 import { fastTuning } from './embedded.ts';
 import { createHome } from './testNode.ts';

@@ -35,7 +35,7 @@ const maxSticky = 'pool/bounds.ts maxStickyMs';
 const waitMs = 'claims/allocation/claimInPool.ts defaultWaitMs';
 const maxWaitMs = 'contract/ipam.ts maxWaitMs';
 const burstWaitMs = 'verbs/waiter.ts burstWaitMs';
-const tokenTtl = 'identity/token/issue.ts defaultTokenTtlMs';
+const tokenTtl = 'member/identity/token/issue.ts defaultTokenTtlMs';
 const tokenUses = 'admission/answerJoin.ts maxJoinsPerToken';
 const minHoldDown = 'cli/config/values.ts minHoldDownMs';
 const traded = 'estate/partnerLimit.ts mostTraded';
@@ -60,8 +60,8 @@ const rows: Readonly<Record<string, Readonly<Record<string, readonly Value[]>>>>
     '6 ': ['contract/input.ts maxInputBytes'],
   },
   'how-to/monitoring.md': {
-    '`peer`': ['agent/journal/conditions.ts peerLogDelayMs'],
-    '`waiting`': ['agent/journal/conditions.ts waitingLogDelayMs'],
+    '`peer`': ['member/journal/conditions.ts peerLogDelayMs'],
+    '`waiting`': ['member/journal/conditions.ts waitingLogDelayMs'],
   },
   'reference/limits.md': {
     'block size': [2 ** readConstant('pool/pool.ts maxBlockBits')],
@@ -70,14 +70,14 @@ const rows: Readonly<Record<string, Readonly<Record<string, readonly Value[]>>>>
     'addresses that [follow': ['claims/messages/namesFile.ts maxNames'],
     '`offline-blocks`': ['contract/tuning.ts maxOfflineBlocks'],
     'ranges of one peer': ['membership/pins.ts maxPins'],
-    'wait of a first start': ['library/ranges/start.ts openTimeoutMs'],
+    'wait of a first start': ['ranges/start.ts openTimeoutMs'],
     'time until an empty block': [tuning.withdrawAfterMs],
     genesis: ['membership/genesis.ts maxGenesisBytes'],
     authorities: ['entries/clusterShape.ts maxAuthorities'],
-    'token lifetime': ['identity/token/issue.ts maxTokenTtlMs', tokenTtl],
+    'token lifetime': ['member/identity/token/issue.ts maxTokenTtlMs', tokenTtl],
     'joins with a token': [tokenUses],
-    'how far a sponsor': ['identity/token/validate.ts maxClockSkewMs'],
-    'addresses to dial': ['identity/token/token.ts maxDialAddresses'],
+    'how far a sponsor': ['member/identity/token/validate.ts maxClockSkewMs'],
+    'addresses to dial': ['member/identity/token/token.ts maxDialAddresses'],
     announcement: ['entries/entryShape.ts maxAnnounced'],
     'announced host': ['hostPrefixes.ts maxHostAddresses', 'hostPrefixes.ts maxHostPrefixes'],
     'hosts that one register': [traded],
@@ -106,17 +106,17 @@ const rows: Readonly<Record<string, Readonly<Record<string, readonly Value[]>>>>
     'logs in the cluster': ['replica/limits.ts maxVectorClients'],
     'one entry': ['entries/entryCodec.ts maxEntryBytes'],
     'one checkpoint': ['checkpoint/codec.ts maxCheckpointBytes'],
-    'round trip': ['transport/protocols.ts maxRoundTripMs'],
-    'connections per host': ['transport/connectionAdmission.ts maxConnectionsPerMember'],
+    'round trip': ['member/transport/protocols.ts maxRoundTripMs'],
+    'connections per host': ['member/transport/connectionAdmission.ts maxConnectionsPerMember'],
     'direct message': ['codec/fields.ts maxFrameBytes'],
     'held addresses': ['fence/statement.ts maxHeldAddresses'],
     'prefixes in a range': ['fence/statement.ts maxRangePrefixes'],
     'recipients that': ['fence/steps.ts maxListedRecipients'],
     'interface name': ['claims/layout/attachment.ts maxIfnameBytes'],
     'input of the Podman': ['netavark/driver.ts maxInputBytes'],
-    'request to the Docker': ['integrations/docker/serve.ts maxBytes'],
-    'event log': ['agent/journal/journal.ts maxEntries'],
-    'history of the live map': ['api/map/history.ts retentionMs', 'api/map/history.ts maxRows'],
+    'request to the Docker': ['runtimes/docker/serve.ts maxBytes'],
+    'event log': ['member/journal/journal.ts maxEntries'],
+    'history of the live map': ['map/history.ts retentionMs', 'map/history.ts maxRows'],
   },
 };
 
@@ -148,17 +148,17 @@ const phrases: readonly (readonly [string, Value])[] = [
   ['TCP (port )?#', Number(/tcp\/(\d+)/.exec(optionHelp('listen'))?.[1])],
   ['(More than|Up to) #(?= (hosts|members form))', tuning.meshUpTo],
   ['has traded with #', traded],
-  ['limited to #(?= lines per minute)', 'agent/journal/journal.ts maxEntriesPerCode'],
+  ['limited to #(?= lines per minute)', 'member/journal/journal.ts maxEntriesPerCode'],
   ['announces up to #(?= host addresses)', 'machine/host.ts maxAnnouncedAddresses'],
   ['UDP port #(?= between| \\(`--tunnel|\\. )', 'contract/routing.ts defaultTunnelPort'],
   ['kernel table #', 'contract/routing.ts defaultExportTable'],
-  ['blackholes are in table #', 'host/network/routes/blackholes.ts blackholeTable'],
+  ['blackholes are in table #', 'network/routes/blackholes.ts blackholeTable'],
   ['durable addresses \\| #', 'estate/durable.ts maxDurableAddresses'],
-  ['proto #', 'host/network/routes/kernel.ts routeProtocol'],
-  ['datagrams? to port #', 'host/lan/kernel.ts discardPort'],
+  ['proto #', 'network/routes/kernel.ts routeProtocol'],
+  ['datagrams? to port #', 'containers/lan/kernel.ts discardPort'],
   ['limited to #(?= prefixes per pool)', 'runtime/poolFiles.ts maxForeignMachines'],
   ['tries its guardians for #', 'supply/offlineUse.ts offlineDelayMs'],
-  ['Event repeats every #', 'integrations/controller/events.ts refreshIntervalMs'],
+  ['Event repeats every #', 'kubernetes/controller/events.ts refreshIntervalMs'],
   ['every living host, #', 'census/heir.ts maxConcurrentPolls'],
   ['only counts, for up to #', 'status/nodeSummary.ts maxBlocks'],
   ['any container in a pool of up to #', 'exchange/donor.ts maxSingleNodePoolSize'],
@@ -170,14 +170,14 @@ const phrases: readonly (readonly [string, Value])[] = [
   ['at least #(?= ADDs wait)', 'verbs/waiter.ts minWaitingAddsInBurst'],
   ['JSON body of up to #', 'api/router.ts maxBodyBytes'],
   ['node holds at most #', 'tasks/watchKernel.ts maxHeldAddresses'],
-  ['consecutive checks, at least #', 'host/leaks/collector.ts minCheckGapMs'],
+  ['consecutive checks, at least #', 'containers/leaks/collector.ts minCheckGapMs'],
   [
     'together forget at most #',
-    readConstant('agent/forgetting/policy.ts maxHourlyForgetPercent') / 100,
+    readConstant('member/forgetting/policy.ts maxHourlyForgetPercent') / 100,
   ],
   [
     'allows one more, up to #',
-    readConstant('agent/forgetting/policy.ts maxForgetPercentWithJoins') / 100,
+    readConstant('member/forgetting/policy.ts maxForgetPercentWithJoins') / 100,
   ],
   ['the join token, valid for #(?=. The manager)', flagDefault('kubernetes manage', '--ttl')],
   ['keeps trying after `--timeout` \\(default #', flagDefault('forget', '--timeout')],

@@ -1,7 +1,6 @@
 /** A value or a refusal. Invalid input is returned as a refusal; only bugs in Hedgerow throw. */
 export type Result<T, E = Refusal> =
-  | { readonly ok: true; readonly value: T }
-  | { readonly ok: false; readonly error: E };
+  { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: E };
 
 /**
  * Why an operation was refused, as plain data. `code` is stable and meant for programs. `message` tells a person what

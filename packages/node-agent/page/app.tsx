@@ -1,6 +1,6 @@
 /** The root component: holds the selection and the displayed time, and lays out the panels. */
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import type { Snapshot } from '../src/api/map/snapshot.ts';
+import type { Snapshot } from '../src/map/snapshot.ts';
 import type { Feed } from './feed/feed.ts';
 import { conflictsOf, forgottenMembers } from './hosts/conflicts.ts';
 import { HostsView } from './hosts/hostsView.tsx';

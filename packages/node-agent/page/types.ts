@@ -1,7 +1,7 @@
 /** Types that the page's components share. */
 import type { Prefix } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
-import type { Snapshot } from '../src/api/map/snapshot.ts';
+import type { Snapshot } from '../src/map/snapshot.ts';
 import type { RecentTransfer } from './feed/feed.ts';
 import type { Colours } from './map/colours.ts';
 import type { Scene } from './map/scene.ts';

@@ -1,8 +1,8 @@
 /** What the page shows and what is selected. The page's address holds both, so that a reload keeps them. */
 import { covers, formatPrefix, type Prefix, parsePrefix, prefixOf } from '@hedgerow/core/address';
 import { useEffect, useState } from 'preact/hooks';
-import type { Snapshot } from '../src/api/map/snapshot.ts';
 import type { ClusterAddress } from '../src/contract/clusterView.ts';
+import type { Snapshot } from '../src/map/snapshot.ts';
 import { withPrefixLength } from '../src/support/addresses.ts';
 import type { SearchResult } from './text/find.ts';
 import type { MapSelection, View } from './types.ts';

@@ -6,12 +6,11 @@
 import './requireNode.ts';
 
 export { must, type Refusal, RefusalError, type Result } from '@hedgerow/core';
-// Export directly, because the declarations of agent/index.ts need libp2p's types, which the package does not install.
-export type { Born } from './agent/setup/createMember.ts';
-export { type Founded, type InitOptions, initCluster } from './agent/setup/initCluster.ts';
-export { type JoinOptions, joinCluster } from './agent/setup/joinCluster.ts';
-export { loadAuthority } from './agent/setup/loadAuthority.ts';
-export type { AddressOptions, Allocation, AllocationRefusal } from './allocator/index.ts';
+export type {
+  AddressOptions,
+  Allocation,
+  AllocationRefusal,
+} from './containers/allocator/index.ts';
 export type {
   AddressDetail,
   AddressHolder,
@@ -155,7 +154,12 @@ export type {
   TokenOptions,
   TokenReport,
 } from './contract/tokens.ts';
-export { createAgent } from './library/createAgent.ts';
+export { createAgent } from './entries/createAgent.ts';
+export { openIpam } from './entries/openIpam.ts';
+export { openRanges } from './entries/openRanges.ts';
 export { isIpamError } from './library/isIpamError.ts';
-export { openIpam } from './library/openIpam.ts';
-export { openRanges } from './library/ranges/openRanges.ts';
+// Export directly, because the declarations of agent/index.ts need libp2p's types, which the package does not install.
+export type { Born } from './member/setup/createMember.ts';
+export { type Founded, type InitOptions, initCluster } from './member/setup/initCluster.ts';
+export { type JoinOptions, joinCluster } from './member/setup/joinCluster.ts';
+export { loadAuthority } from './member/setup/loadAuthority.ts';

@@ -7,7 +7,7 @@ import { openAllocator } from '@hedgerow/node-agent/allocator';
 import {
   callDriver,
   requestBodies,
-} from '../../../packages/node-agent/src/integrations/docker/testing.ts';
+} from '../../../packages/node-agent/src/runtimes/docker/testing.ts';
 import { callCni } from '../../support/cni.ts';
 import { hedgerowIpam, type TestNode } from '../../support/testNode.ts';
 import type { TestPool } from './pools.ts';

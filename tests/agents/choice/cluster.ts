@@ -3,7 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { PoolReport } from '@hedgerow/node-agent';
-import { startDriver } from '../../../packages/node-agent/src/integrations/docker/driver.ts';
+import { startDriver } from '../../../packages/node-agent/src/runtimes/docker/driver.ts';
 import type { AgentProcess } from '../../support/agentProcess.ts';
 import type { Cleanup } from '../../support/cleanup.ts';
 import {

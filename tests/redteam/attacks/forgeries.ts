@@ -2,7 +2,10 @@
 
 import { type SignedEntry, signMember } from '@hedgerow/core/internal/entries';
 import { yjsEncoding } from '@hedgerow/core/internal/replica';
-import { createKey, signerOf } from '../../../packages/node-agent/src/identity/keys/index.ts';
+import {
+  createKey,
+  signerOf,
+} from '../../../packages/node-agent/src/member/identity/keys/index.ts';
 import type { Attack } from './attack.ts';
 import {
   attackEachTarget,

@@ -8,12 +8,12 @@ import {
   keyFromSeed,
   seedOf,
   signerOf,
-} from '../../../packages/node-agent/src/identity/keys/index.ts';
+} from '../../../packages/node-agent/src/member/identity/keys/index.ts';
 import {
   decodeToken,
   signBearerProof,
-} from '../../../packages/node-agent/src/identity/token/index.ts';
-import { requestJoin } from '../../../packages/node-agent/src/transport/index.ts';
+} from '../../../packages/node-agent/src/member/identity/token/index.ts';
+import { requestJoin } from '../../../packages/node-agent/src/member/transport/index.ts';
 
 /** A member, as text, so that another process can be it. */
 export interface Identity {

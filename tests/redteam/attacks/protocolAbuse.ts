@@ -2,7 +2,10 @@
 
 import { randomBytes } from 'node:crypto';
 import { deflateRawSync } from 'node:zlib';
-import { gossipTopic, joinProtocol } from '../../../packages/node-agent/src/transport/protocols.ts';
+import {
+  gossipTopic,
+  joinProtocol,
+} from '../../../packages/node-agent/src/member/transport/protocols.ts';
 import type { Attack } from './attack.ts';
 import { attackEachTarget, floodStream, frameOf } from './rogueNode.ts';
 

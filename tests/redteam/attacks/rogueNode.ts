@@ -11,15 +11,18 @@ import {
   createKey,
   keyFromSeed,
   signerOf,
-} from '../../../packages/node-agent/src/identity/keys/index.ts';
-import { decodeToken } from '../../../packages/node-agent/src/identity/token/index.ts';
-import { Compressor } from '../../../packages/node-agent/src/transport/compression.ts';
-import { gossipService } from '../../../packages/node-agent/src/transport/gossip.ts';
-import { readMessages } from '../../../packages/node-agent/src/transport/inbox.ts';
-import { MembershipCheck } from '../../../packages/node-agent/src/transport/membershipCheck.ts';
-import { parseDialAddress } from '../../../packages/node-agent/src/transport/multiaddrs.ts';
-import { createNode, defaultLimits } from '../../../packages/node-agent/src/transport/node.ts';
-import { directProtocol } from '../../../packages/node-agent/src/transport/protocols.ts';
+} from '../../../packages/node-agent/src/member/identity/keys/index.ts';
+import { decodeToken } from '../../../packages/node-agent/src/member/identity/token/index.ts';
+import { Compressor } from '../../../packages/node-agent/src/member/transport/compression.ts';
+import { gossipService } from '../../../packages/node-agent/src/member/transport/gossip.ts';
+import { readMessages } from '../../../packages/node-agent/src/member/transport/inbox.ts';
+import { MembershipCheck } from '../../../packages/node-agent/src/member/transport/membershipCheck.ts';
+import { parseDialAddress } from '../../../packages/node-agent/src/member/transport/multiaddrs.ts';
+import {
+  createNode,
+  defaultLimits,
+} from '../../../packages/node-agent/src/member/transport/node.ts';
+import { directProtocol } from '../../../packages/node-agent/src/member/transport/protocols.ts';
 import type { Attack, AttackConfig } from './attack.ts';
 
 type Node = Awaited<ReturnType<typeof createNode>>;

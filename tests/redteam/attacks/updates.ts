@@ -2,7 +2,7 @@
 
 import { randomInt } from 'node:crypto';
 import { yjsEncoding } from '@hedgerow/core/internal/replica';
-import { gossipTopic } from '../../../packages/node-agent/src/transport/protocols.ts';
+import { gossipTopic } from '../../../packages/node-agent/src/member/transport/protocols.ts';
 import type { Attack } from './attack.ts';
 import { attackEachTarget, floodStream, messageFrame } from './rogueNode.ts';
 

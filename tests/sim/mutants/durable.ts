@@ -2,7 +2,7 @@
 import { type Mutant, mutant } from './types.ts';
 
 const agent = '../../node-agent/src';
-const addressesFile = `${agent}/rundir/durable.ts`;
+const addressesFile = `${agent}/containers/rundir/durable.ts`;
 
 function killedBy(test: string, ...parts: Parameters<typeof mutant>): Mutant {
   return { ...mutant(...parts), test: [`${agent}/testing/durable.test.ts`, test] };
@@ -17,7 +17,7 @@ export const durable: readonly Mutant[] = [
     'opens offline blocks',
     'durableOpenedBare',
     'a block opens without the claims of its durable addresses',
-    `${agent}/rundir/blocks.ts`,
+    `${agent}/containers/rundir/blocks.ts`,
     'context.prepare?.(block, preparedDir)',
     'undefined',
   ),
@@ -129,7 +129,7 @@ export const durable: readonly Mutant[] = [
     'emptied for the transfer',
     'durableReopenedBare',
     'a closed block opens again without its durable claims',
-    '../../node-agent/src/rundir/keeper.ts',
+    '../../node-agent/src/containers/rundir/keeper.ts',
     'context.restore?.(block) === false',
     'false',
   ),

@@ -1,9 +1,9 @@
 // Mutants of the announcement of tunnel keys, which needs feature level 6.
 import { type Mutant, mutant, type UnitTest } from './types.ts';
 
-const offerFile = '../../node-agent/src/agent/tasks/optionalLevels.ts';
+const offerFile = '../../node-agent/src/member/tasks/optionalLevels.ts';
 const test: UnitTest = [
-  '../../node-agent/src/agent/tasks/optionalLevels.test.ts',
+  '../../node-agent/src/member/tasks/optionalLevels.test.ts',
   'announces its tunnel key only once all members can read it',
 ];
 

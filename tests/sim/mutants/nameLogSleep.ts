@@ -2,7 +2,7 @@
 import { type Mutant, mutant } from './types.ts';
 
 type MutantArgs = [test: string, name: string, says: string, search: string, replace: string];
-const writer = '../../node-agent/src/store/backgroundWriter';
+const writer = '../../node-agent/src/member/store/backgroundWriter';
 
 function sleepMutant(...[test, name, description, search, replace]: MutantArgs): Mutant {
   return {

@@ -21,7 +21,7 @@ export const runDirectory: readonly Mutant[] = [
     race,
     'overtakenOpeningRuns',
     'a delayed opening runs after an accepted loss has withdrawn its block',
-    '../../node-agent/src/rundir/requests.ts',
+    '../../node-agent/src/containers/rundir/requests.ts',
     'this.#deferred.get(keyOf(block)) === block',
     'true',
   ),

@@ -1,8 +1,8 @@
 // Mutants of the agent's code between the reducer and the name log. The checkers of the main mix kill them.
 import { type Mutant, mutant } from './types.ts';
 
-const viewFile = '../../node-agent/src/agent/runtime/nameLogView.ts';
-const replicaFile = '../../node-agent/src/agent/runtime/sharedNames.ts';
+const viewFile = '../../node-agent/src/ipam/names/nameLogView.ts';
+const replicaFile = '../../node-agent/src/ipam/names/nameLog.ts';
 
 function killedBy(test: string, ...parts: Parameters<typeof mutant>): Mutant {
   return { ...mutant(...parts), test: ['../../../tests/sim/sharedNames.slow.test.ts', test] };

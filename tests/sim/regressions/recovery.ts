@@ -314,7 +314,7 @@ export const recovery: readonly Regression[] = [
     says: 'the run directory reopens a block that the node is about to release',
     patches: [
       {
-        file: '../../node-agent/src/rundir/keeper.ts',
+        file: '../../node-agent/src/containers/rundir/keeper.ts',
         search: 'advancePublish(context, block, false)',
         replace: 'advancePublish(context, block, wasWithdrawn)',
       },

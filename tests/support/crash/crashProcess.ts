@@ -11,8 +11,8 @@ import { build, stop } from 'esbuild';
 import {
   createInvitation,
   makeToken,
-} from '../../../packages/node-agent/src/agent/operations/tokens.ts';
-import { openState } from '../../../packages/node-agent/src/store/index.ts';
+} from '../../../packages/node-agent/src/member/operations/tokens.ts';
+import { openState } from '../../../packages/node-agent/src/member/store/index.ts';
 import type { Cleanup } from '../cleanup.ts';
 import { quickOptions } from '../embedded.ts';
 import { freePort } from '../freePort.ts';

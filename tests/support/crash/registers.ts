@@ -41,9 +41,7 @@ function addressesOf(cidr: string): readonly string[] {
 
 /** The progress of a donor's grants. */
 export type GrantPhase =
-  | 'nothing under way'
-  | 'granted, not accepted'
-  | 'accepted, not acknowledged';
+  'nothing under way' | 'granted, not accepted' | 'accepted, not acknowledged';
 
 /** Classifies a donor's outbox by what the recipient holds. */
 export function grantPhase(outbox: readonly string[], held: readonly string[]): GrantPhase {

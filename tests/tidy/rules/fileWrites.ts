@@ -17,17 +17,17 @@ const AGENT = 'packages/node-agent/src/';
 const VOLATILE: readonly string[] = [
   // These write in the run directory.
   'packages/cni/src/node/',
-  `${AGENT}rundir/`,
-  `${AGENT}allocator/ticket.ts`,
+  `${AGENT}containers/rundir/`,
+  `${AGENT}containers/allocator/ticket.ts`,
   `${AGENT}api/socket.ts`,
-  `${AGENT}host/dns/hostsFiles.ts`,
-  `${AGENT}host/dns/podmanLabels.ts`,
-  `${AGENT}host/leaks/sandboxes.ts`,
-  `${AGENT}host/network/firewall/ownForwarding.ts`,
-  `${AGENT}host/network/published.ts`,
-  `${AGENT}integrations/docker/names.ts`,
+  `${AGENT}dns/hostsFiles.ts`,
+  `${AGENT}dns/podmanLabels.ts`,
+  `${AGENT}containers/leaks/sandboxes.ts`,
+  `${AGENT}network/firewall/ownForwarding.ts`,
+  `${AGENT}network/published.ts`,
+  `${AGENT}runtimes/docker/names.ts`,
   // This writes in a temporary directory.
-  `${AGENT}cli/commands/kubernetes/secrets.ts`,
+  `${AGENT}kubernetes/manager/secrets.ts`,
 ];
 
 /** Single functions that a file may use. */
@@ -35,9 +35,9 @@ const EXCEPTIONS: Readonly<Record<string, string>> = {
   // Prints to standard output and standard error.
   [`${AGENT}cli/io.ts`]: 'writeSync',
   // Sets kernel parameters in /proc/sys.
-  [`${AGENT}host/network/kernel/access.ts`]: 'writeFileSync',
+  [`${AGENT}network/kernel/access.ts`]: 'writeFileSync',
   // Every start checks the modes again.
-  [`${AGENT}store/stateDirectory.ts`]: 'chmodSync',
+  [`${AGENT}member/store/stateDirectory.ts`]: 'chmodSync',
 };
 
 /** What `node:fs` has that changes nothing. Calls of `openSync` are checked one by one. */

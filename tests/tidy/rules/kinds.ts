@@ -7,7 +7,7 @@ const entries = ['index.ts', 'agent/createAgent.ts'].map((file) => `${source}/${
 /** The one way to the code of a host, which only an `import()` may take. */
 const hostEntry = `${source}/agent/createHost.ts`;
 
-/** `host/machine/` only reads the name, the ids and the addresses of the machine, which every member needs. */
+/** `member/machine/` only reads the name, the ids and the addresses of the machine, which every member needs. */
 function isHostCode(path: string): boolean {
   return path === hostEntry || (path.startsWith(`${source}/host/`) && !path.includes('/machine/'));
 }

@@ -70,7 +70,7 @@ export const layeredFolders: readonly LayeredFolder[] = [
     ],
   },
   {
-    folder: 'packages/node-agent/src/agent',
+    folder: 'packages/node-agent/src/member',
     isDirect: true,
     floors: [
       ['admission', 'journal', 'forgetting'],

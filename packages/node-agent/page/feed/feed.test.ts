@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Change, Snapshot } from '../../src/api/map/snapshot.ts';
+import type { Change, Snapshot } from '../../src/map/snapshot.ts';
 import { findTransfers } from './feed.ts';
 
 const piece = (owner: string) => ({ owner, version: 1, disputed: false });

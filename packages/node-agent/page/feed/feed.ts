@@ -2,7 +2,9 @@
 
 import { covers, enclosingPrefix, formatPrefix, prefixOf } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
-import { History } from '../../src/api/map/history.ts';
+import type { JournalEntry } from '../../src/contract/journal.ts';
+import type { ReportedUsage } from '../../src/contract/status.ts';
+import { History } from '../../src/map/history.ts';
 import {
   type Change,
   type HistoryData,
@@ -10,9 +12,7 @@ import {
   keyOf,
   type Snapshot,
   splitKey,
-} from '../../src/api/map/snapshot.ts';
-import type { JournalEntry } from '../../src/contract/journal.ts';
-import type { ReportedUsage } from '../../src/contract/status.ts';
+} from '../../src/map/snapshot.ts';
 import type { UsageReport } from '../map/reportedUsage.ts';
 import { parseReport } from './reports.ts';
 

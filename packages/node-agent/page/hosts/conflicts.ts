@@ -1,6 +1,6 @@
 /** The addresses of a pool that are in use twice, or that a forgotten host still uses. Pure. */
 import { prefixOf } from '@hedgerow/core/address';
-import type { Snapshot } from '../../src/api/map/snapshot.ts';
+import type { Snapshot } from '../../src/map/snapshot.ts';
 import { withPrefixLength } from '../../src/support/addresses.ts';
 import { nameOf } from '../text/names.ts';
 import type { Conflict } from '../types.ts';

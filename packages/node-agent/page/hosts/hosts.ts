@@ -1,7 +1,7 @@
 /** The hosts as the first view shows them. Pure. */
 import type { MemberId } from '@hedgerow/core/internal/crypto';
-import type { MemberRow, Snapshot } from '../../src/api/map/snapshot.ts';
 import type { ClusterAddress, MissingMember } from '../../src/contract/clusterView.ts';
+import type { MemberRow, Snapshot } from '../../src/map/snapshot.ts';
 import { probeNetwork, shortContainerId, tunnelNetwork } from '../../src/support/holderNames.ts';
 import { nameOf } from '../text/names.ts';
 import type { Listing } from './listing.ts';

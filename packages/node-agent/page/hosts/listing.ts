@@ -1,7 +1,7 @@
 /** What each host last reported: its containers, and the hosts that it fails to reach. Pure. */
 import type { MemberId } from '@hedgerow/core/internal/crypto';
-import type { MapAddressPage } from '../../src/api/map/snapshot.ts';
 import type { ClusterAddress, MissingMember } from '../../src/contract/clusterView.ts';
+import type { MapAddressPage } from '../../src/map/snapshot.ts';
 
 /** The report of one host. */
 interface HostReport {

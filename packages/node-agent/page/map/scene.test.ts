@@ -1,6 +1,6 @@
 import { formatPrefix, prefixOf } from '@hedgerow/core/address';
 import { expect, test } from 'vitest';
-import type { Snapshot } from '../../src/api/map/snapshot.ts';
+import type { Snapshot } from '../../src/map/snapshot.ts';
 import {
   fitFrame,
   mapToScreen,

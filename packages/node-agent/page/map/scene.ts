@@ -8,7 +8,7 @@ import {
   splitInto,
 } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
-import { type Snapshot, splitKey } from '../../src/api/map/snapshot.ts';
+import { type Snapshot, splitKey } from '../../src/map/snapshot.ts';
 import { type Rect, rectOf } from './hilbert.ts';
 
 /** One piece of the ownership view, and its place on the map. */

@@ -1,8 +1,8 @@
 /** The list of events, newest first. */
 import { prefixOf } from '@hedgerow/core/address';
 import { riskOf } from '@hedgerow/core/internal/diagnostics';
-import type { Snapshot } from '../../src/api/map/snapshot.ts';
 import type { JournalEntry } from '../../src/contract/journal.ts';
+import type { Snapshot } from '../../src/map/snapshot.ts';
 import type { SearchResult } from '../text/find.ts';
 import { clockText } from '../text/names.ts';
 

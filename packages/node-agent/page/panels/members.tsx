@@ -1,7 +1,7 @@
 /** The table of members: their status, their guardians, and their share of the pool. */
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { useMemo } from 'preact/hooks';
-import type { MemberRow, Snapshot } from '../../src/api/map/snapshot.ts';
+import type { MemberRow, Snapshot } from '../../src/map/snapshot.ts';
 import { type Scene, sharesOf, usedAddressCount } from '../map/scene.ts';
 import { nameOf, percentText } from '../text/names.ts';
 import type { MapSelection } from '../types.ts';

@@ -1,9 +1,9 @@
 /** The notices panel. In order: alarms, unreachable hosts, other conditions, their effects, and the recovery steps. */
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { adviceFor, waitingCatalogue } from '@hedgerow/core/internal/diagnostics';
-import type { NoticeRow, Snapshot } from '../../src/api/map/snapshot.ts';
+import type { NoticeRow, Snapshot } from '../../src/map/snapshot.ts';
+import { furtherStepsHint, safeStepsIfCutOff } from '../../src/member/wording/outageSteps.ts';
 import { plural } from '../../src/support/text.ts';
-import { furtherStepsHint, safeStepsIfCutOff } from '../../src/wording/outageSteps.ts';
 import { clockText, nameOf } from '../text/names.ts';
 
 type Notice = Exclude<NoticeRow, { readonly kind: 'recovery' }> & { readonly risk?: string };

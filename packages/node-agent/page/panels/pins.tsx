@@ -1,7 +1,7 @@
 /** The pinned blocks of the shown pool, in the words of `hedgerow status`. */
-import type { PinRow, Snapshot } from '../../src/api/map/snapshot.ts';
+import type { PinRow, Snapshot } from '../../src/map/snapshot.ts';
+import { pinAdvice } from '../../src/member/wording/pins.ts';
 import { formatList, plural } from '../../src/support/text.ts';
-import { pinAdvice } from '../../src/wording/pins.ts';
 import { nameOf } from '../text/names.ts';
 
 /** The pins of more other hosts than this are folded away at first. */

@@ -1,6 +1,6 @@
 /** The search field, a WAI-ARIA combobox. The `/` key focuses it. */
 import { useRef, useState } from 'preact/hooks';
-import type { Snapshot } from '../../src/api/map/snapshot.ts';
+import type { Snapshot } from '../../src/map/snapshot.ts';
 import { formatList } from '../../src/support/text.ts';
 import { useMatches } from '../feed/useMatches.ts';
 import { find, maxResults, queryOf, type SearchResult } from '../text/find.ts';

@@ -1,7 +1,7 @@
 /** The timeline of the last hour: shows the changes per minute, and lets the user view any past moment. */
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { retentionMs } from '../../src/api/map/history.ts';
-import type { HistoryData } from '../../src/api/map/snapshot.ts';
+import { retentionMs } from '../../src/map/history.ts';
+import type { HistoryData } from '../../src/map/snapshot.ts';
 import { clockText } from '../text/names.ts';
 
 interface Props {

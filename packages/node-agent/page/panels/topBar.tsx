@@ -1,5 +1,5 @@
 /** The top bar: this node's name and state, the choice of view and pool, and the search. */
-import type { Snapshot } from '../../src/api/map/snapshot.ts';
+import type { Snapshot } from '../../src/map/snapshot.ts';
 import type { SearchResult } from '../text/find.ts';
 import type { View } from '../types.ts';
 import { Search } from './search.tsx';

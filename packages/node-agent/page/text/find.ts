@@ -8,8 +8,8 @@ import {
   prefixOf,
 } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
-import { type Snapshot, splitKey } from '../../src/api/map/snapshot.ts';
 import type { ClusterAddress } from '../../src/contract/clusterView.ts';
+import { type Snapshot, splitKey } from '../../src/map/snapshot.ts';
 import { matchesName, withPrefixLength } from '../../src/support/addresses.ts';
 import { nameOrId } from '../../src/support/text.ts';
 import { nameOf } from './names.ts';

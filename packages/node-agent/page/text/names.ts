@@ -1,6 +1,6 @@
 /** Short display forms of members, times and percentages. Pure. */
 import type { MemberId } from '@hedgerow/core/internal/crypto';
-import type { Snapshot } from '../../src/api/map/snapshot.ts';
+import type { Snapshot } from '../../src/map/snapshot.ts';
 
 /** The first 12 characters of a member id, which commands also accept. */
 function shortId(member: MemberId): string {

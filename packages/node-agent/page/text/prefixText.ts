@@ -1,7 +1,7 @@
 /** Says in one line what a place of the map is. Pure. */
 import { bitsOf, covers, formatAddress, formatPrefix, type Prefix } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
-import type { Snapshot } from '../../src/api/map/snapshot.ts';
+import type { Snapshot } from '../../src/map/snapshot.ts';
 import { formatCount } from '../../src/support/text.ts';
 import { areasAt, type Block, type Scene } from '../map/scene.ts';
 import { nameOf } from './names.ts';

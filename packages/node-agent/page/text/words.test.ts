@@ -1,6 +1,6 @@
 import { prefixOf } from '@hedgerow/core/address';
 import { expect, test } from 'vitest';
-import type { Snapshot } from '../../src/api/map/snapshot.ts';
+import type { Snapshot } from '../../src/map/snapshot.ts';
 import { type Scene, sceneOf } from '../map/scene.ts';
 import { find } from './find.ts';
 import { clockText, nameOf, percentText } from './names.ts';

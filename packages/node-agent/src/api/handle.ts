@@ -1,6 +1,6 @@
 /** Defines the agent's methods that the local API exposes, and the paths that its client and server share. */
 import type { Result } from '@hedgerow/core';
-import type { Agent } from '../agent/index.ts';
+import type { Agent } from '../member/index.ts';
 
 /** A running agent, without the methods and fields that are reserved for the program that embeds it. */
 export type AgentHandle = Omit<

@@ -2,8 +2,8 @@ import { EventEmitter } from 'node:events';
 import type { AddNote } from '@hedgerow/core/internal/claims';
 import type { SignedRecord } from '@hedgerow/core/internal/entries';
 import { expect, test } from 'vitest';
-import type { AgentEvents } from '../agent/index.ts';
 import type { Status } from '../contract/status.ts';
+import type { AgentEvents } from '../member/index.ts';
 import { createMetrics, type MeasuredAgent } from './metrics.ts';
 import { testAgent } from './testAgent.ts';
 

@@ -1,9 +1,9 @@
 /** Defines the Prometheus metrics of an agent. A test compares their names and units with docs/reference/metrics.md. */
 
 import { type CollectFunction, Counter, Gauge, Histogram, Registry } from 'prom-client';
-import type { Agent } from '../agent/index.ts';
 import type { PodUse, PoolCounts } from '../contract/addresses.ts';
 import type { Counts, Status } from '../contract/status.ts';
+import type { Agent } from '../member/index.ts';
 import { detach } from '../support/bugs.ts';
 import { loopDelays } from '../support/loopDelay.ts';
 import { diskSyncTimes } from '../support/timings.ts';

@@ -1,14 +1,14 @@
 /** An agent that answers the same each time, for tests of the local API. */
 
 import { ok, refuse } from '@hedgerow/core';
-import type { Prepared } from '../agent/index.ts';
 import type { AddressHolder, LossReport } from '../contract/addresses.ts';
 import type { ForgetReport, RemovalStep } from '../contract/departures.ts';
 import type { JournalEntry } from '../contract/journal.ts';
 import type { PoolReport } from '../contract/pools.ts';
 import type { MapReport, Status } from '../contract/status.ts';
 import type { TokenReport } from '../contract/tokens.ts';
-import type { TokenOptions } from '../identity/token/index.ts';
+import type { TokenOptions } from '../member/identity/token/index.ts';
+import type { Prepared } from '../member/index.ts';
 import type { AgentHandle } from './handle.ts';
 
 const status: Status = {

@@ -2,7 +2,7 @@
 import { ok } from '@hedgerow/core';
 import * as z from 'zod';
 import type { ReconnectReport, RosterMember, TokenReport } from '../contract/tokens.ts';
-import { maxTokenTtlMs, type TokenOptions } from '../identity/token/index.ts';
+import { maxTokenTtlMs, type TokenOptions } from '../member/identity/token/index.ts';
 import {
   base64,
   emptyInput,

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { must } from '@hedgerow/core';
 import { Command } from 'commander';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { createKey, encryptKeyFile, writeKey } from '../identity/keys/index.ts';
+import { createKey, encryptKeyFile, writeKey } from '../member/identity/keys/index.ts';
 import { addPassphraseOption, getPassphrase, readNewPassphrase } from './authority.ts';
 import type { Io } from './io.ts';
 

@@ -10,7 +10,7 @@ import type {
 } from '@hedgerow/core/internal/entries';
 import type { Command } from 'commander';
 import { callAgent, type WithBase64Signature } from '../api/index.ts';
-import type { AgentKey } from '../identity/keys/index.ts';
+import type { AgentKey } from '../member/identity/keys/index.ts';
 import { fileErrorText } from '../support/fileErrorText.ts';
 import { decodeInput, readInputBytes } from '../support/inputFile.ts';
 import type { CommandContext } from './commands/types.ts';
@@ -39,8 +39,8 @@ export async function loadAuthority(
 ): Promise<Result<Signer>> {
   const { authorityKey } = context.command.opts<{ authorityKey?: string }>();
   const [{ authorityKeyPath }, { loadAuthorityKey, signerOf }] = await Promise.all([
-    import('../agent/index.ts'),
-    import('../identity/keys/index.ts'),
+    import('../member/index.ts'),
+    import('../member/identity/keys/index.ts'),
   ]);
   const keyFromStream = await readKeyFromStream(context);
   if (keyFromStream !== undefined)
@@ -127,7 +127,7 @@ export async function getPassphrase(
   path: string,
   open?: (passphrase?: string) => Result<unknown>,
 ): Promise<Result<string | undefined>> {
-  const { loadAuthorityKey } = await import('../identity/keys/index.ts');
+  const { loadAuthorityKey } = await import('../member/identity/keys/index.ts');
   const load = open ?? ((passphrase?: string) => loadAuthorityKey(path, passphrase));
   const key = load();
   if (key.ok || key.error.code !== 'key-sealed') return ok(undefined);
@@ -215,7 +215,7 @@ async function readKey(context: CommandContext, path: string): Promise<Result<Ag
     const why = bytes.error.message;
     return refuse('key-file', `Cannot read the key in ${source}: ${why}. Nothing was changed.`);
   }
-  const { parseAuthorityKey } = await import('../identity/keys/index.ts');
+  const { parseAuthorityKey } = await import('../member/identity/keys/index.ts');
   const open = (passphrase?: string) => parseAuthorityKey(bytes.value, source, passphrase);
   const passphrase = await getPassphrase(context, source, open);
   return passphrase.ok ? open(passphrase.value) : passphrase;

@@ -4,7 +4,7 @@
  */
 import { isatty } from 'node:tty';
 import pino from 'pino';
-import type { Log } from '../agent/index.ts';
+import type { Log } from '../member/index.ts';
 import { printableText } from '../support/text.ts';
 import type { LogLevel } from './config/index.ts';
 import { writeLine } from './io.ts';

@@ -5,8 +5,8 @@
 import { readFileSync } from 'node:fs';
 import { type Address, contains, formatAddress, prefixOf } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/internal/pool';
-import { findRemoteMachines } from '../host/lan/index.ts';
-import { hasOwnRoutes } from '../host/network/index.ts';
+import { findRemoteMachines } from '../containers/lan/index.ts';
+import { hasOwnRoutes } from '../network/index.ts';
 import { validAddresses } from '../support/addresses.ts';
 import { formatList } from '../support/text.ts';
 

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { listImportedModules } from '../allocator/testModules.ts';
+import { listImportedModules } from '../containers/allocator/testModules.ts';
 import { usesOnlyDriverDefaults } from './defaultStart.ts';
 
 const home = mkdtempSync(join(tmpdir(), 'hg-plain-'));

@@ -14,10 +14,10 @@ import {
 } from '@hedgerow/core/internal/claims';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Command } from 'commander';
-import { machineNamespaces, namespaceState } from '../host/leaks/index.ts';
-import { decodeToken } from '../identity/token/index.ts';
-import { nodeFiles, readBootId } from '../rundir/index.ts';
-import { checkStateDirUnused } from '../store/index.ts';
+import { machineNamespaces, namespaceState } from '../containers/leaks/index.ts';
+import { nodeFiles, readBootId } from '../containers/rundir/index.ts';
+import { decodeToken } from '../member/identity/token/index.ts';
+import { checkStateDirUnused } from '../member/store/index.ts';
 import { formatList } from '../support/text.ts';
 import type { CommandContext } from './commands/types.ts';
 

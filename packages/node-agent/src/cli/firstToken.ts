@@ -1,10 +1,10 @@
 /** The token that `init` prints: made from the state on disk, because no agent runs yet. */
 import type { Result } from '@hedgerow/core';
 import type { Pool } from '@hedgerow/core/internal/pool';
-import { createInvitation, makeToken } from '../agent/operations/tokens.ts';
-import { tokenDialAddresses } from '../host/machine/announcement.ts';
-import { type TokenOptions, tokenText } from '../identity/token/index.ts';
-import { openState } from '../store/index.ts';
+import { type TokenOptions, tokenText } from '../member/identity/token/index.ts';
+import { tokenDialAddresses } from '../member/machine/announcement.ts';
+import { createInvitation, makeToken } from '../member/operations/tokens.ts';
+import { openState } from '../member/store/index.ts';
 import type { Config } from './config/index.ts';
 
 interface FirstTokenOptions extends TokenOptions {

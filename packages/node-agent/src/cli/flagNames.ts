@@ -2,8 +2,8 @@
  * Translates between the command line and the library. The agent's messages name options as an embedding program sets them, such as
  * `stateDir`. On the command line, the same options are flags.
  */
-import type { AgentOptions, Log } from '../agent/index.ts';
-import { withSetUpByUpCheck } from '../agent/runtime/audience.ts';
+import type { AgentOptions, Log } from '../member/index.ts';
+import { withSetUpByUpCheck } from '../member/runtime/audience.ts';
 import { isManagedByUpCommand } from '../support/upHost.ts';
 import { type Config, toAgentOptions } from './config/index.ts';
 

@@ -18,7 +18,7 @@ import {
   signerOf,
   verify,
   writeKey,
-} from '../identity/keys/index.ts';
+} from '../member/identity/keys/index.ts';
 import { type CommandOutput, envIn, runCommand } from './testCli.ts';
 
 const plan: ForgetReport = {

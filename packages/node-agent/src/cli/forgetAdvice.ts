@@ -8,8 +8,8 @@ import { forgetRefusalText } from '@hedgerow/core/internal/diagnostics';
 import { lostMemberNamed } from '@hedgerow/core/internal/membership';
 import { callAgent } from '../api/index.ts';
 import type { ForgetReport } from '../contract/departures.ts';
+import { forceCommand, keyLostText } from '../member/wording/removals.ts';
 import { nameOrId } from '../support/text.ts';
-import { forceCommand, keyLostText } from '../wording/removals.ts';
 import type { CallerContext, CommandContext } from './commands/types.ts';
 import { mountedKeyFile } from './config/paths.ts';
 import { runbookPath } from './manual.ts';
@@ -25,7 +25,7 @@ export function keyLostAdvice(): string {
 
 /** Returns the path of the authority key, if the state directory has one. */
 export async function storedKeyPath({ config }: CallerContext): Promise<string | undefined> {
-  const { authorityKeyPath } = await import('../agent/index.ts');
+  const { authorityKeyPath } = await import('../member/index.ts');
   const path = authorityKeyPath(config.state);
   return existsSync(path) ? path : undefined;
 }

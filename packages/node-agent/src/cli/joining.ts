@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { promotionCommand } from '@hedgerow/core/internal/diagnostics';
 import type { Command } from 'commander';
-import type { Agent, Born } from '../agent/index.ts';
+import type { Agent, Born } from '../member/index.ts';
 import { fileErrorText } from '../support/fileErrorText.ts';
 import { readInputText } from '../support/inputFile.ts';
 import { type Config, parseDuration } from './config/index.ts';
@@ -129,7 +129,7 @@ export function readTokenInput(command: Command, io: Io): Promise<Result<string>
 export async function readToken(source: TokenSource, io: Io): Promise<Result<string>> {
   const text = await readTokenText(source, io);
   if (!text.ok) return text;
-  const { findToken } = await import('../identity/token/index.ts');
+  const { findToken } = await import('../member/identity/token/index.ts');
   return ok(findToken(text.value));
 }
 
@@ -174,9 +174,9 @@ export async function joinAgain(
   token: string,
   needsEncryption = false,
 ): Promise<Result<Born>> {
-  const { joinAsNewMember } = await import('../agent/index.ts');
-  const { checkStateDirUnused } = await import('../store/index.ts');
-  const { decodeToken } = await import('../identity/token/index.ts');
+  const { joinAsNewMember } = await import('../member/index.ts');
+  const { checkStateDirUnused } = await import('../member/store/index.ts');
+  const { decodeToken } = await import('../member/identity/token/index.ts');
   const hadMember = !checkStateDirUnused(stateDir).ok;
   const joined = await joinAsNewMember({ stateDir, token }, needsEncryption);
   const decoded = decodeToken(token);
@@ -204,7 +204,7 @@ export async function rejoinIfForgotten(
   { rejoin, state, run }: Config,
   io: Io,
 ): Promise<Result<unknown>> {
-  const { finishStateReplacement, findStoredMember } = await import('../agent/index.ts');
+  const { finishStateReplacement, findStoredMember } = await import('../member/index.ts');
   if (rejoin === undefined) return finishStateReplacement(state);
   const existing = findStoredMember({
     stateDir: state,
@@ -234,7 +234,7 @@ export function waitUntilRejoinable(agent: Agent, { rejoin, run }: Config): Prom
     let timer: NodeJS.Timeout | undefined;
     agent.on('alarm', async ({ code }) => {
       if (code !== 'forgotten' || timer !== undefined) return;
-      const { liveContainerNames } = await import('../agent/index.ts');
+      const { liveContainerNames } = await import('../member/index.ts');
       timer ??= setInterval(() => {
         if (liveContainerNames({ runDir: run }).length > 0) return;
         clearInterval(timer);

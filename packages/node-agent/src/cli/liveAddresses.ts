@@ -7,9 +7,9 @@ import { type Cidr, formatAddress, formatPrefix, parseAddress } from '@hedgerow/
 import { addedPrefixes } from '@hedgerow/core/internal/entries';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { callAgent } from '../api/index.ts';
+import { scanAddresses } from '../containers/leaks/index.ts';
 import type { GrowthPlan } from '../contract/pools.ts';
-import { scanAddresses } from '../host/leaks/index.ts';
-import { isAllocatable } from '../host/machine/poolAddresses.ts';
+import { isAllocatable } from '../member/machine/poolAddresses.ts';
 import { formatList, nameOrId } from '../support/text.ts';
 import { type LiveAddress, liveAddressesText } from './earlierCluster.ts';
 

@@ -2,8 +2,13 @@
 import { callAgent } from '../api/index.ts';
 import type { RemovalStep } from '../contract/departures.ts';
 import type { RecoveryStatus, Status } from '../contract/status.ts';
-import { adaptStepsToEnv, isOutage, outageMembersOf, outageSteps } from '../wording/outageSteps.ts';
-import { advisedSteps, maxAdvisedHosts, type OutageMembers } from '../wording/removals.ts';
+import {
+  adaptStepsToEnv,
+  isOutage,
+  outageMembersOf,
+  outageSteps,
+} from '../member/wording/outageSteps.ts';
+import { advisedSteps, maxAdvisedHosts, type OutageMembers } from '../member/wording/removals.ts';
 import type { CallerContext } from './commands/types.ts';
 import { forceForgetKeyPath } from './forgetAdvice.ts';
 import { runbookPath } from './manual.ts';

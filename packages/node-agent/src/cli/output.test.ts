@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { encodeToken } from '../identity/token/index.ts';
+import { encodeToken } from '../member/identity/token/index.ts';
 import { printableText } from '../support/text.ts';
 import { printResult, rejoinSplitTokens, withoutTokens } from './output.ts';
 import { envIn, runCommand } from './testCli.ts';

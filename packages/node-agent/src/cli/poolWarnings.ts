@@ -117,9 +117,7 @@ export async function hostWarnings(
 ): Promise<readonly string[]> {
   const pools = all.filter((pool) => !pool.durable);
   if (pools.length === 0) return [];
-  const { hostRoutes, readLocalNetwork, overlapWarnings } = await import(
-    '../host/network/index.ts'
-  );
+  const { hostRoutes, readLocalNetwork, overlapWarnings } = await import('../network/index.ts');
   try {
     const migrating = areMigrating ? pools.map(({ name }) => name) : [];
     const [localNetwork, routes] = [await readLocalNetwork(), await hostRoutes()];

@@ -1,8 +1,8 @@
 /** Finds out whether this host's tunnel would use a public address, where no default may send clear text. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import ipaddr from 'ipaddr.js';
-import { hostAddresses } from '../host/machine/host.ts';
-import { configuredEndpoints, outerFamily } from '../host/network/tunnel/endpoint.ts';
+import { hostAddresses } from '../member/machine/host.ts';
+import { configuredEndpoints, outerFamily } from '../network/tunnel/endpoint.ts';
 import { familyOf } from '../support/addresses.ts';
 import type { Config } from './config/index.ts';
 

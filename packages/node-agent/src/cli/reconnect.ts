@@ -1,9 +1,9 @@
 /** Passes a token to a node that is already a member, because it may have the only current addresses of the cluster. */
 import { statSync } from 'node:fs';
 import { ok, type Result } from '@hedgerow/core';
-import type { Agent, Log } from '../agent/index.ts';
 import { callAgent } from '../api/index.ts';
 import type { ReconnectReport } from '../contract/tokens.ts';
+import type { Agent, Log } from '../member/index.ts';
 import { detach } from '../support/bugs.ts';
 import { readInputText } from '../support/inputFile.ts';
 import { retryAcrossRestart } from './agentCalls.ts';
@@ -34,7 +34,7 @@ async function passTokenToAgent(
 ): Promise<Result<ReconnectReport>> {
   const answer = await callAgent(run, 'POST /v1/reconnect', { token });
   if (answer.ok || answer.error.code !== 'agent-down') return answer;
-  const { reconnectAtStart } = await import('../agent/index.ts');
+  const { reconnectAtStart } = await import('../member/index.ts');
   const stored = reconnectAtStart(state, token);
   return stored.ok ? ok({ failures: [] }) : stored;
 }

@@ -2,8 +2,8 @@
 import { ok, type Result } from '@hedgerow/core';
 import { callAgent } from '../api/index.ts';
 import type { MemberReport } from '../contract/members.ts';
+import type { OutageMembers } from '../member/wording/removals.ts';
 import { printable } from '../support/text.ts';
-import type { OutageMembers } from '../wording/removals.ts';
 
 export type { OutageMembers };
 

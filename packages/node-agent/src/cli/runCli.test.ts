@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { durationText, parseDuration } from '@hedgerow/core/internal/pool';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { decodeToken } from '../identity/token/index.ts';
+import { decodeToken } from '../member/identity/token/index.ts';
 import { version } from '../support/version.ts';
 import { type CommandOutput, envIn, runCommand } from './testCli.ts';
 

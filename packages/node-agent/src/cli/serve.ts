@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { ok, type Result } from '@hedgerow/core';
-import type { Agent, Log } from '../agent/index.ts';
+import type { Agent, Log } from '../member/index.ts';
 import { nextTurn } from '../support/turns.ts';
 import type { Config } from './config/index.ts';
 import type { Closable, OptionalServer } from './optionalServer.ts';
@@ -51,12 +51,12 @@ async function serveMap(
   running: Agent,
   log: Log,
 ): Promise<Result<Closable>> {
-  const { readPage, readToken, startUi } = await import('../api/map/index.ts');
+  const { readPage, readToken, startUi } = await import('../map/index.ts');
   const page = readPage();
   if (!page.ok) return page;
   const token = readToken(stateDir);
   if (!token.ok) return token;
-  const { authorityKeyPath } = await import('../agent/index.ts');
+  const { authorityKeyPath } = await import('../member/index.ts');
   const isKeyStored = (): boolean => existsSync(authorityKeyPath(stateDir));
   const ui = await startUi(
     { endpoint, token: token.value, page: page.value, isKeyStored },

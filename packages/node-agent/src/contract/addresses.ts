@@ -200,8 +200,7 @@ export interface LostBlock {
 
 /** The holder of an address: any string of 1 to 256 bytes of UTF-8, or CNI's network, container and interface. */
 export type AttachmentName =
-  | string
-  | { readonly network: string; readonly container: string; readonly interface: string };
+  string | { readonly network: string; readonly container: string; readonly interface: string };
 
 /** The agent's methods that allocate, inspect and release addresses. */
 export interface AddressMethods {

@@ -4,8 +4,8 @@ import { createServer, type ListenOptions } from 'node:net';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { defaultRunDir } from '@hedgerow/core/internal/claims';
 import { parseEndpoint } from '../api/listen.ts';
-import { defaultListen } from '../transport/agentAddress.ts';
-import { createSocketDir } from './createAgent.ts';
+import { createSocketDir } from '../entries/createAgent.ts';
+import { defaultListen } from '../member/transport/agentAddress.ts';
 import type { Settings } from './options.ts';
 import { listenOptionsOf } from './soleFounder.ts';
 

@@ -2,13 +2,14 @@
  * Lets a reopened peer of `openRanges` update its list before the program reads it. The peers that it remembers may all
  * have been replaced. Its own ranges never depend on this wait.
  */
-import type { OwnRanges } from '../agent/runtime/ownRanges.ts';
+
 import type { Agent } from '../contract/agent.ts';
 import type { IpamOptions } from '../contract/ipam.ts';
 import type { Log } from '../contract/log.ts';
+import type { OwnRanges } from '../ranges/ownRanges.ts';
+import { nextStep } from '../ranges/peer.ts';
 import { formatList, nameOrId } from '../support/text.ts';
 import { warnProgram } from '../support/warnProgram.ts';
-import { nextStep } from './ranges/peer.ts';
 
 /** The longest wait for the first message of another peer, in milliseconds. */
 const contactTimeoutMs = 5_000;

@@ -1,10 +1,10 @@
 /** Fills an empty state directory. It founds a cluster only on request, and only if nothing suggests that one exists. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { LibraryKind } from '@hedgerow/core/internal/diagnostics';
-import type { PortSharing } from '../agent/runtime/parts.ts';
-import { initCluster } from '../agent/setup/initCluster.ts';
-import { joinWithKeyRequest } from '../agent/setup/joinCluster.ts';
 import type { IpamOptions } from '../contract/ipam.ts';
+import type { PortSharing } from '../member/runtime/parts.ts';
+import { initCluster } from '../member/setup/initCluster.ts';
+import { joinWithKeyRequest } from '../member/setup/joinCluster.ts';
 import { nextTurn } from '../support/turns.ts';
 import { withPublicCode } from './errors.ts';
 import { type Invitation, refuseDamagedInvitation, storeAuthorityKey } from './invitation.ts';
@@ -51,7 +51,7 @@ export async function joinInvited(
 ): Promise<Result<unknown>> {
   // Load the network code in steps. Otherwise the join would load all of it and dial in one turn of the event loop.
   await nextTurn();
-  const { preloadLibp2p } = await import('../transport/index.ts');
+  const { preloadLibp2p } = await import('../member/transport/index.ts');
   await preloadLibp2p();
   const joined = await joinWithKeyRequest(
     { stateDir, token, ...(signal && { signal }) },

@@ -2,7 +2,7 @@ import { ok } from '@hedgerow/core';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { ForgetReport } from '../contract/departures.ts';
 import { createForgetter } from './forgetLost.ts';
-import type { RunningMember } from './startMember.ts';
+import type { RunningMember } from './runningMember.ts';
 
 test('a removal repeats its order as a retry, and fails once the member has started since', () => {
   vi.useFakeTimers({ toFake: ['performance'] });

@@ -3,10 +3,10 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { signGiveUp } from '@hedgerow/core/internal/entries';
 import type { Agent } from '../contract/agent.ts';
 import type { ForgetOptions, ForgetReport } from '../contract/departures.ts';
-import { loadAuthorityKey, signerOf } from '../identity/keys/index.ts';
-import { authorityKeyPath } from '../store/index.ts';
+import { loadAuthorityKey, signerOf } from '../member/identity/keys/index.ts';
+import { authorityKeyPath } from '../member/store/index.ts';
 import { nameOrId } from '../support/text.ts';
-import type { RunningMember } from './startMember.ts';
+import type { RunningMember } from './runningMember.ts';
 
 /** Advances the removal of these members. Returns what it waits for, or undefined once all have departed. */
 type Forgetter = (members: readonly string[]) => Result<string | undefined>;

@@ -10,16 +10,21 @@ import { existsSync } from 'node:fs';
 import { must, ok, type Result, refuse } from '@hedgerow/core';
 import { encodeEntry, signAdmission } from '@hedgerow/core/internal/entries';
 import type { Agent } from '../contract/agent.ts';
-import { withMemberId } from '../host/machine/announcement.ts';
-import { type AgentKey, loadAuthorityKey, signerOf, writeKey } from '../identity/keys/index.ts';
+import {
+  type AgentKey,
+  loadAuthorityKey,
+  signerOf,
+  writeKey,
+} from '../member/identity/keys/index.ts';
 import {
   decodeToken,
   maxTokenTtlMs,
   tokenText,
   voucherBytes,
   voucherFor,
-} from '../identity/token/index.ts';
-import { authorityKeyPath } from '../store/index.ts';
+} from '../member/identity/token/index.ts';
+import { withMemberId } from '../member/machine/announcement.ts';
+import { authorityKeyPath } from '../member/store/index.ts';
 
 /** A replica's state directory, and the encoded genesis that it stores. */
 export interface Membership {

@@ -2,9 +2,9 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Agent } from '../contract/agent.ts';
 import type { IpamOptions } from '../contract/ipam.ts';
-import { nodeName } from '../host/machine/announcement.ts';
-import { checkCanListInterfaces } from '../host/machine/host.ts';
-import { checkStateDirUnused } from '../store/index.ts';
+import { nodeName } from '../member/machine/announcement.ts';
+import { checkCanListInterfaces } from '../member/machine/host.ts';
+import { checkStateDirUnused } from '../member/store/index.ts';
 import { withMultiaddrs } from '../support/hostPort.ts';
 import { warnProgram } from '../support/warnProgram.ts';
 import { checkCanServe } from './canServe.ts';
@@ -13,8 +13,8 @@ import { refuseAborted } from './errors.ts';
 import { joinOrFoundCluster } from './firstStart.ts';
 import { becomeOperator } from './invitation.ts';
 import type { Settings } from './options.ts';
+import { type RunningMember, startMember } from './runningMember.ts';
 import { withStartLock } from './startLock.ts';
-import { type RunningMember, startMember } from './startMember.ts';
 import { openFunctions } from './terms.ts';
 import { waitForGuardians } from './untilGuarded.ts';
 

@@ -3,10 +3,11 @@
 import { resolve } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { checkPools, type Pool } from '@hedgerow/core/internal/pool';
-import type { LibraryRole } from '../agent/runtime/parts.ts';
-import { checkAgentOptions, logSchema } from '../agent/setup/checkOptions.ts';
 import type { AgentOptions } from '../contract/agent.ts';
 import type { IpamOptions } from '../contract/ipam.ts';
+import type { LibraryRole } from '../member/runtime/parts.ts';
+import { checkAgentOptions, logSchema } from '../member/setup/checkOptions.ts';
+import { parseAgentAddress } from '../member/transport/agentAddress.ts';
 import { withMultiaddrs } from '../support/hostPort.ts';
 import {
   checkOptionNames,
@@ -15,7 +16,6 @@ import {
   optional,
   required,
 } from '../support/options.ts';
-import { parseAgentAddress } from '../transport/agentAddress.ts';
 import { withPublicCode } from './errors.ts';
 import { type Invitation, parseInvitation } from './invitation.ts';
 import { poolSpecOf } from './poolDefinition.ts';

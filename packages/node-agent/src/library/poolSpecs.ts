@@ -4,7 +4,7 @@ import { covers, prefixOf } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { fixedKeys, parseNewPools, splitSettings } from '@hedgerow/core/internal/pool';
 import type { PoolReport } from '../contract/pools.ts';
-import { fallbackMark, withoutFallbackMark } from '../support/durableFile/poolDefinitions.ts';
+import { fallbackMark, withoutFallbackMark } from '../ipam/files/formats/poolDefinitions.ts';
 import { withPublicCode } from './errors.ts';
 
 /** How one of the two handles reads a pool's definition. */

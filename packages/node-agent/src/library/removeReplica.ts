@@ -16,7 +16,7 @@ import {
   movedVolumeAdvice,
   needsAloneOption,
 } from './quorumAdvice.ts';
-import type { RunningMember } from './startMember.ts';
+import type { RunningMember } from './runningMember.ts';
 
 /**
  * The longest wait for a replica's removal, in milliseconds. It must exceed three heartbeat intervals, because a

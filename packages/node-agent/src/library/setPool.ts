@@ -9,14 +9,14 @@ import { specifiesBlockLength } from '@hedgerow/core/internal/pool';
 import type { Agent } from '../contract/agent.ts';
 import type { PoolDefinition } from '../contract/ipam.ts';
 import type { AdditionPlan, PoolPlan, PoolReport } from '../contract/pools.ts';
-import { signerOf } from '../identity/keys/index.ts';
+import { signerOf } from '../member/identity/keys/index.ts';
+import { nextStep } from '../ranges/peer.ts';
 import { changeUntilHeld } from './changeUntilHeld.ts';
 import { refuseAborted } from './errors.ts';
 import { becomeOperator } from './invitation.ts';
 import { poolSpecOf } from './poolDefinition.ts';
 import { changeableSettings, hasHadPrefix, type PoolKind, withoutRemovals } from './poolSpecs.ts';
-import { nextStep } from './ranges/peer.ts';
-import type { RunningMember } from './startMember.ts';
+import type { RunningMember } from './runningMember.ts';
 
 /** How long a call waits for the replica that adds space, and how often it checks. */
 const [additionTimeoutMs, pollIntervalMs] = [30_000, 50];

@@ -8,8 +8,8 @@ import { connect, createServer, type ListenOptions, type Server } from 'node:net
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { IpamOptions } from '../contract/ipam.ts';
-import { defaultListen, parseAgentAddress } from '../transport/agentAddress.ts';
-import { socketLookup } from '../transport/hostLookup.ts';
+import { defaultListen, parseAgentAddress } from '../member/transport/agentAddress.ts';
+import { socketLookup } from '../member/transport/hostLookup.ts';
 import { refuseAborted } from './errors.ts';
 
 /** A peer that accepts no connection within this many milliseconds counts as absent. */

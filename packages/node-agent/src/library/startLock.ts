@@ -1,6 +1,6 @@
 /** Lets one call at a time start a replica in a state directory. */
 import type { Result } from '@hedgerow/core';
-import { lockDirectory, refuseAlreadyOpen } from '../store/index.ts';
+import { lockDirectory, refuseAlreadyOpen } from '../member/store/index.ts';
 
 /** The paths in which this process is starting a replica. They may not exist yet. */
 const startingDirs = new Set<string>();

@@ -47,12 +47,12 @@ import type { DurableBinding } from '@hedgerow/core/internal/estate';
 import type { PoolsByName } from '@hedgerow/core/internal/membership';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Disk, Machine, RunDir, RunDirParts, RunEvent } from '@hedgerow/core/testing';
-import { type NoteStore, readBlockJournal } from '../rundir/blockJournal.ts';
-import type { BlockContext } from '../rundir/blocks.ts';
-import { DurableAddresses } from '../rundir/durable.ts';
-import { takeWaitingVm } from '../rundir/handover.ts';
-import { type BlockKeeper, createBlockKeeper } from '../rundir/keeper.ts';
-import { acceptLostBlocks, lostBlocks } from '../rundir/loss.ts';
+import { type NoteStore, readBlockJournal } from '../containers/rundir/blockJournal.ts';
+import type { BlockContext } from '../containers/rundir/blocks.ts';
+import { DurableAddresses } from '../containers/rundir/durable.ts';
+import { takeWaitingVm } from '../containers/rundir/handover.ts';
+import { type BlockKeeper, createBlockKeeper } from '../containers/rundir/keeper.ts';
+import { acceptLostBlocks, lostBlocks } from '../containers/rundir/loss.ts';
 import { withRequestedAddress } from './requests.ts';
 
 /** The names of the file operations that modify the file system. */

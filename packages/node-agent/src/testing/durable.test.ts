@@ -14,7 +14,7 @@ import {
   survivableFaultEvents,
 } from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
-import { decideForgets } from '../agent/forgetting/policy.ts';
+import { decideForgets } from '../member/forgetting/policy.ts';
 import { type ClaimsRunDir, claimsRunDir } from './claimsRunDir.ts';
 import { durableNamesWorkload } from './durable.ts';
 

@@ -18,7 +18,7 @@ import {
   survivableFaultEvents,
   tellForget,
 } from '@hedgerow/core/testing';
-import type { DurableAddresses } from '../rundir/durable.ts';
+import type { DurableAddresses } from '../containers/rundir/durable.ts';
 import type { ClaimsRunDir } from './claimsRunDir.ts';
 
 const tickIntervalMs = 250;

@@ -1,13 +1,13 @@
 /** `--forget-after` on simulated nodes: the agent's own policy orders `forget`, and a node without a quorum stops allocating. */
 import { hasConfirmedQuorum, isIsolated } from '@hedgerow/core/internal/cluster';
 import { type FaultEvent, type SimNode, tellForget } from '@hedgerow/core/testing';
+import type { PeerStatus } from '../contract/status.ts';
 import {
   type ForgetWatchState,
   observationIntervalMs,
   planUnattendedForgets,
-} from '../agent/forgetting/unattended.ts';
-import { isUnconnectedByDesign, msSinceContact } from '../agent/status/peers.ts';
-import type { PeerStatus } from '../contract/status.ts';
+} from '../member/forgetting/unattended.ts';
+import { isUnconnectedByDesign, msSinceContact } from '../member/status/peers.ts';
 
 /** Sets `--forget-after` on all present and future nodes, until the faults end. */
 export const forgetAfterEvent: FaultEvent = {

@@ -26,12 +26,7 @@ export interface FreeHint {
 
 /** Why a donor refused a request. */
 export type RefusalReason =
-  | 'no-reserve'
-  | 'too-fast'
-  | 'quota'
-  | 'rolled-back'
-  | 'unknown-pool'
-  | 'not-ready';
+  'no-reserve' | 'too-fast' | 'quota' | 'rolled-back' | 'unknown-pool' | 'not-ready';
 
 /**
  * An owner's report of the blocks that it can spare for a container that waits on another node. The counts are free

@@ -360,14 +360,7 @@ function onNameMessage(turn: Turn, from: MemberId, message: NameMessage): void {
 }
 
 type ExchangeMessageType =
-  | 'request'
-  | 'grant'
-  | 'refusal'
-  | 'survey'
-  | 'stock'
-  | 'ack'
-  | 'resend'
-  | 'handOut';
+  'request' | 'grant' | 'refusal' | 'survey' | 'stock' | 'ack' | 'resend' | 'handOut';
 
 function onExchangeMessage(
   turn: Turn,

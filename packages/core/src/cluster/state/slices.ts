@@ -379,10 +379,4 @@ export type ReadOnly<T> = T extends LeafValue
       : { readonly [Key in keyof T]: ReadOnly<T[Key]> };
 
 type LeafValue =
-  | string
-  | number
-  | bigint
-  | boolean
-  | undefined
-  | Uint8Array
-  | ((...args: never) => unknown);
+  string | number | bigint | boolean | undefined | Uint8Array | ((...args: never) => unknown);

@@ -120,12 +120,7 @@ export interface NetFault {
 
 /** Faults of single messages, as `faultTable` names them. */
 export type NetFaultKind =
-  | 'lose'
-  | 'duplicate'
-  | 'reorder'
-  | 'delay'
-  | 'delayHours'
-  | 'staleReplay';
+  'lose' | 'duplicate' | 'reorder' | 'delay' | 'delayHours' | 'staleReplay';
 
 /** Decides which messages suffer a network fault. */
 export interface Fates {

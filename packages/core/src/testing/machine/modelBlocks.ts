@@ -1,4 +1,4 @@
-/** One block of a modelled run directory, and the steps that it takes: those of the agent's `rundir/blocks.ts`. */
+/** One block of a modelled run directory, and the steps that it takes: those of the agent's `containers/rundir/blocks.ts`. */
 import type { Cidr } from '../../address/types.ts';
 import type { RunEvent } from '../contract/index.ts';
 import type { ModelBlockJournal } from './modelNotes.ts';
@@ -40,9 +40,7 @@ export function isWithdrawalInDoubt(block: ModelBlock, notes: ModelBlockJournal)
 type LossKind = Extract<RunEvent, { readonly type: 'wiped' }>['lost'];
 /** The result of one step: an event for the agent, or a state that needs no report. */
 type BlockStepResult =
-  | 'closed'
-  | 'waiting'
-  | Exclude<RunEvent, { readonly type: 'usage' | 'lossAccepted' }>;
+  'closed' | 'waiting' | Exclude<RunEvent, { readonly type: 'usage' | 'lossAccepted' }>;
 
 /** Moves a block one step towards its block goal, and returns the result of that step. */
 export function advanceBlock(

@@ -1,4 +1,4 @@
-/** Simulates the agent's task for sticky names, `agent/tasks/names.ts`. */
+/** Simulates the agent's task for sticky names, `containers/tasks/stickyNames.ts`. */
 import { bindingsOf, nameListsOf, vmReportsOf } from '../../cluster/names/index.ts';
 import type { Machine } from '../contract/index.ts';
 import { wallMsOf } from './confirmation.ts';

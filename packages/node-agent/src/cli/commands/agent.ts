@@ -1,8 +1,8 @@
 /** `hedgerow agent`: the daemon, in the foreground, until SIGTERM or SIGINT. */
 
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { Agent, Log } from '../../agent/index.ts';
 import { apiSocketPath, type DiskConfirmation } from '../../api/index.ts';
+import type { Agent, Log } from '../../member/index.ts';
 import { nextTurn } from '../../support/turns.ts';
 import { type Config, daemonOptions, nodeOptions, saveRecordedRoutes } from '../config/index.ts';
 import { checkDiskConfirmation } from '../diskOverride.ts';
@@ -44,11 +44,11 @@ export const agentCommand: CommandSpec = {
     const { config, command, io } = context;
     // Load the modules in two turns of the event loop, so that neither turn is long.
     await nextTurn();
-    await import('../../store/index.ts');
+    await import('../../member/store/index.ts');
     await nextTurn();
     const [{ acceptContainerRestart, createAgent }, { clearSocket }, { createLog }] =
       await Promise.all([
-        import('../../agent/index.ts'),
+        import('../../member/index.ts'),
         import('../../api/socket.ts'),
         import('../createLog.ts'),
       ]);
@@ -91,7 +91,7 @@ export const agentCommand: CommandSpec = {
 
 /** Lets the next start's override count, even if the previous start had it too. */
 async function clearDiskFlags(stateDir: string): Promise<Result<void>> {
-  const { openState, storeRecoveryFlags } = await import('../../store/index.ts');
+  const { openState, storeRecoveryFlags } = await import('../../member/store/index.ts');
   const state = openState(stateDir);
   if (!state.ok) return state;
   const cleared = storeRecoveryFlags(state.value.store, {});

@@ -66,7 +66,7 @@ const authorityCreate: CommandSpec = {
   help: 'create an authority key and print its public key; `authority set` activates it',
   async run(context) {
     if (context.command.args[0] === '-') return keyPathRequiredRefusal;
-    const { createKey, writeKey } = await import('../../identity/keys/index.ts');
+    const { createKey, writeKey } = await import('../../member/identity/keys/index.ts');
     const key = createKey();
     const written = writeKey(context.command.args[0] ?? '', key);
     return written.ok ? printResult(context, { key: key.member }, (result) => result.key) : written;
@@ -88,7 +88,9 @@ const authoritySeal: CommandSpec = {
   async run(context) {
     const path = context.command.args[0] ?? '';
     if (path === '-') return keyPathRequiredRefusal;
-    const { loadAuthorityKey, encryptKeyFile } = await import('../../identity/keys/index.ts');
+    const { loadAuthorityKey, encryptKeyFile } = await import(
+      '../../member/identity/keys/index.ts'
+    );
     const oldPassphrase = await getPassphrase(context, path);
     if (!oldPassphrase.ok) return oldPassphrase;
     const key = loadAuthorityKey(path, oldPassphrase.value);

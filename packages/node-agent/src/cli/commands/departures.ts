@@ -5,6 +5,7 @@ import { refusal } from '@hedgerow/core/internal/diagnostics';
 import type { GiveUpOrder } from '@hedgerow/core/internal/entries';
 import { type CallArguments, callAgent, type WithBase64Signature } from '../../api/index.ts';
 import type { ForgetReport, LeaveReport } from '../../contract/departures.ts';
+import { withPodCommands } from '../../kubernetes/commands/podCommands.ts';
 import { nameOrId, plural, printable, shortId } from '../../support/text.ts';
 import { badTimeout, waitFor } from '../agentCalls.ts';
 import {
@@ -30,7 +31,6 @@ import { waitBeforeRetry, waitForContactExpiry } from '../forgetWait.ts';
 import { checkRemoteLeave, waitUntilAbleToLeave } from '../leaveCheck.ts';
 import { followLeave, hasNoContainers } from '../leaveProgress.ts';
 import { confirm, printResult } from '../output.ts';
-import { withPodCommands } from '../podCommands.ts';
 import { readRoster } from '../roster.ts';
 import { leaveWarning } from '../sponsors.ts';
 import {
@@ -511,7 +511,7 @@ async function waitForAgentExit(
   { run, state }: Pick<Config, 'run' | 'state'>,
   timeoutMs: number,
 ): Promise<boolean> {
-  const { openState } = await import('../../store/index.ts');
+  const { openState } = await import('../../member/store/index.ts');
   const hasEnded = async (): Promise<Result<boolean>> => {
     const answer = await callAgent(run, 'GET /v1/leave');
     if (answer.ok || answer.error.code !== 'agent-down') return ok(false);

@@ -2,8 +2,8 @@
 
 import { existsSync } from 'node:fs';
 import { refuse } from '@hedgerow/core';
+import { helmLines } from '../../kubernetes/commands/helmAdvice.ts';
 import { detectEnvironment, isInContainer } from '../environment.ts';
-import { helmLines } from '../helmAdvice.ts';
 import { collectRepeatedFlag } from '../options.ts';
 import { stepsToShow } from '../outageSteps.ts';
 import { alreadyPrintedCode, printResult } from '../output.ts';

@@ -6,8 +6,8 @@ import type { Founder } from '@hedgerow/core/internal/membership';
 import { checkPools, type Pool, parseNewPools, poolWarnings } from '@hedgerow/core/internal/pool';
 import type { Command } from 'commander';
 import { parse as parseYaml, YAMLParseError } from 'yaml';
-import type { Founded } from '../../agent/index.ts';
-import type { AgentKey } from '../../identity/keys/index.ts';
+import type { AgentKey } from '../../member/identity/keys/index.ts';
+import type { Founded } from '../../member/index.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { readInputText } from '../../support/inputFile.ts';
 import { addAuthorityOptions, getPassphrase, readKeyFromStream } from '../authority.ts';
@@ -82,8 +82,8 @@ export async function foundCluster(
   const founders = readFounders(input.founders);
   if (!founders.ok) return founders;
   // Imported on demand, so that commands which only query the agent start fast.
-  const { initWithKey } = await import('../../agent/index.ts');
-  const { tokenWarnings } = await import('../../identity/token/index.ts');
+  const { initWithKey } = await import('../../member/index.ts');
+  const { tokenWarnings } = await import('../../member/identity/token/index.ts');
   const { firstToken } = await import('../firstToken.ts');
   const { checkBeforeInit, skipsLiveAddressCheck } = await import('../earlierCluster.ts');
   const { checkFirstPoolsUnused } = await import('../liveAddresses.ts');

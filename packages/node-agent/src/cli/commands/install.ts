@@ -6,16 +6,16 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Command } from 'commander';
-import { removeDurably } from '../../support/disk.ts';
-import { fileErrorText } from '../../support/fileErrorText.ts';
-import { readInputText } from '../../support/inputFile.ts';
 import {
   earlierNetworkWarning,
   installStandardPlugins,
   limitCniVersions,
   networkFilesUsing,
   pluginsOf,
-} from '../cniPlugins.ts';
+} from '../../runtimes/commands/cniPlugins.ts';
+import { removeDurably } from '../../support/disk.ts';
+import { fileErrorText } from '../../support/fileErrorText.ts';
+import { readInputText } from '../../support/inputFile.ts';
 import { detectEnvironment, isInContainer } from '../environment.ts';
 import { checkDirectory, installFile } from '../installFile.ts';
 import { printResult } from '../output.ts';
@@ -164,7 +164,7 @@ async function leaveMasqueradingToAgent(
   const { forwarding, masqueradeNetwork = '' } = config;
   if (forwarding !== 'accept' || resolve(masqueradeNetwork) !== source || source === targetPath)
     return network;
-  const { withoutPluginMasquerading } = await import('../../host/network/firewall/podNetwork.ts');
+  const { withoutPluginMasquerading } = await import('../../network/firewall/podNetwork.ts');
   return withoutPluginMasquerading(network);
 }
 
@@ -174,7 +174,7 @@ async function withFittedMtu(
   network: Uint8Array,
 ): Promise<Uint8Array> {
   if (!command.opts<Flags>().fitMtu) return network;
-  const { withHostTunnelMtu } = await import('../fitMtu.ts');
+  const { withHostTunnelMtu } = await import('../../network/commands/fitMtu.ts');
   return withHostTunnelMtu(network, config, io.err);
 }
 

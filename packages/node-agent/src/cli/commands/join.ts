@@ -3,10 +3,10 @@
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import type { NetworkId } from '@hedgerow/core/internal/crypto';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
-import type { Born } from '../../agent/index.ts';
 import { callAgent } from '../../api/index.ts';
 import type { Status } from '../../contract/status.ts';
-import type { DamagedState } from '../../store/index.ts';
+import type { Born } from '../../member/index.ts';
+import type { DamagedState } from '../../member/store/index.ts';
 import { formatList } from '../../support/text.ts';
 import { nodeOptions } from '../config/index.ts';
 import { detectEnvironment, startAdvice } from '../environment.ts';
@@ -101,7 +101,7 @@ async function requestAdmission(
   { ifNeeded, isBrief, needsEncryption, ...attempts }: AdmissionOptions,
 ): Promise<Result<Born>> {
   const { config, io } = context;
-  const { joinCluster } = await import('../../agent/index.ts');
+  const { joinCluster } = await import('../../member/index.ts');
   const { checkBeforeJoin } = await import('../earlierCluster.ts');
   return joinWithRetries({
     ...attempts,
@@ -128,7 +128,7 @@ const unreachableHints: Readonly<Record<string, string>> = {
 
 /** Rewords a failed connection with plain addresses. Other refusals are unchanged. */
 async function rewordConnectionRefusal(error: Refusal, token: string): Promise<Result<never>> {
-  const { decodeToken } = await import('../../identity/token/index.ts');
+  const { decodeToken } = await import('../../member/identity/token/index.ts');
   const decoded = decodeToken(token);
   const reason = unreachableHints[error.code];
   if (!decoded.ok || reason === undefined) return { ok: false, error };
@@ -170,7 +170,7 @@ export async function localMembership({
     const isRevoked = status.value.alarms.some(({ code }) => code === 'revoked');
     return isRevoked ? refuse('revoked', revokedText) : status;
   }
-  const { findStoredMember } = await import('../../agent/index.ts');
+  const { findStoredMember } = await import('../../member/index.ts');
   const stored = findStoredMember({
     stateDir: config.state,
     runDir: config.run,
@@ -208,7 +208,7 @@ async function reconnectIfSameCluster(
   network: NetworkId,
   token: Result<string>,
 ): Promise<ReturnType<typeof refuse> | undefined> {
-  const { decodeToken } = await import('../../identity/token/index.ts');
+  const { decodeToken } = await import('../../member/identity/token/index.ts');
   if (!token.ok) return undefined;
   const decoded = decodeToken(token.value);
   if (!decoded.ok) return undefined;
@@ -250,7 +250,7 @@ export const rejoin: CommandSpec = {
       const clusterMismatch = await reconnectIfSameCluster(context, status.value.network, token);
       return clusterMismatch ?? reportRunningMember(context, status.value);
     }
-    const { findStoredMember } = await import('../../agent/index.ts');
+    const { findStoredMember } = await import('../../member/index.ts');
     const { state: stateDir, run: runDir } = config;
     const stored = findStoredMember({
       stateDir,
@@ -263,7 +263,7 @@ export const rejoin: CommandSpec = {
       const clusterMismatch = await reconnectIfSameCluster(context, stored.value.network, token);
       return clusterMismatch ?? printStillMember(context, stored.value);
     }
-    const { damagedState } = await import('../../store/index.ts');
+    const { damagedState } = await import('../../member/store/index.ts');
     const damaged = damagedState(stateDir);
     const { checkBeforeJoin } = await import('../earlierCluster.ts');
     const membership = await joinWithRetries({
@@ -277,7 +277,7 @@ export const rejoin: CommandSpec = {
       waitMs: waitMs.value,
     });
     if (!membership.ok) return membership;
-    const { clearReasons, nodeFiles } = await import('../../rundir/index.ts');
+    const { clearReasons, nodeFiles } = await import('../../containers/rundir/index.ts');
     clearReasons(nodeFiles, runDir);
     if (damaged !== undefined) io.err(`warning: ${damagedText(damaged)}`);
     return printJoined(context, membership.value);
@@ -295,7 +295,7 @@ async function checkToken(
 ): Promise<Result<unknown>> {
   if (!token.ok)
     return allowMissingFile && token.error.code === 'token-file' ? ok(undefined) : token;
-  const { decodeToken } = await import('../../identity/token/index.ts');
+  const { decodeToken } = await import('../../member/identity/token/index.ts');
   return decodeToken(token.value);
 }
 

@@ -73,8 +73,8 @@ const keyCommand: CommandSpec = {
   help: 'print the member id of this host, and create its key if it has not joined yet; the subcommands manage the pre-shared key',
   async run(context) {
     const { config, io } = context;
-    const { keyPath, prepareKey } = await import('../../store/index.ts');
-    const { loadKey } = await import('../../identity/keys/index.ts');
+    const { keyPath, prepareKey } = await import('../../member/store/index.ts');
+    const { loadKey } = await import('../../member/identity/keys/index.ts');
     const hasJoined = existsSync(keyPath(config.state));
     const found = hasJoined ? loadKey(keyPath(config.state)) : prepareKey(config.state);
     if (!found.ok) return found;
@@ -124,7 +124,7 @@ const keyRenew: CommandSpec = {
     const { config, command, io } = context;
     const token = await readTokenInput(command, io);
     if (!token.ok) return token;
-    const { applyTokenToMember } = await import('../../agent/index.ts');
+    const { applyTokenToMember } = await import('../../member/index.ts');
     const renewed = applyTokenToMember(config.state, token.value);
     if (!renewed.ok) return renewed;
     const text = renewed.value

@@ -8,18 +8,18 @@ import {
   splitSettings,
 } from '@hedgerow/core/internal/pool';
 import { callAgent } from '../../api/index.ts';
+import { containerText } from '../../containers/commands/addresses.ts';
 import { missingMemberText, poolTotalLabels } from '../../contract/clusterTexts.ts';
 import type { PoolTotals } from '../../contract/clusterView.ts';
 import type { DisabledPoolUsage, PoolPlan, PoolReport } from '../../contract/pools.ts';
 import type { NodeReport, PinStatus } from '../../contract/status.ts';
 import { changeUntilHeld } from '../../library/changeUntilHeld.ts';
+import { pinLines } from '../../member/wording/pins.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { nameOrId, plural } from '../../support/text.ts';
-import { pinLines } from '../../wording/pins.ts';
 import { addAuthorityOptions, loadAuthority, publishEntries } from '../authority.ts';
 import { printResult, succeedIfUnchanged } from '../output.ts';
 import { table } from '../text/terminal.ts';
-import { containerText } from './addresses.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
 const commandGroup = 'pool';

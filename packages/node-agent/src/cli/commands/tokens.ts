@@ -6,7 +6,7 @@ import type { Role, SignedEntry } from '@hedgerow/core/internal/entries';
 import { callAgent, type TokenRequest } from '../../api/index.ts';
 import type { MemberReport } from '../../contract/members.ts';
 import type { TokenReport } from '../../contract/tokens.ts';
-import type { TokenOptions } from '../../identity/token/index.ts';
+import type { TokenOptions } from '../../member/identity/token/index.ts';
 import { nameOrId, shortId } from '../../support/text.ts';
 import { printAnswer, waitFor } from '../agentCalls.ts';
 import {
@@ -106,7 +106,7 @@ const tokenCreate: CommandSpec = {
     );
   },
   async run(context) {
-    const { maxTokenTtlMs, tokenWarnings } = await import('../../identity/token/index.ts');
+    const { maxTokenTtlMs, tokenWarnings } = await import('../../member/identity/token/index.ts');
     const flags = await resolveFlags(context);
     if (!flags.ok) return flags;
     const options = parseTokenOptions(flags.value, maxTokenTtlMs);
@@ -283,8 +283,8 @@ async function signedRequest(
   if (!status.ok) return status;
   const { network, member: counter } = status.value;
   const { member, role = 'member' } = options;
-  const { createKey, seedOf } = await import('../../identity/keys/index.ts');
-  const { invite } = await import('../../identity/token/index.ts');
+  const { createKey, seedOf } = await import('../../member/identity/keys/index.ts');
+  const { invite } = await import('../../member/identity/token/index.ts');
   const key = createKey();
   const issuer = { network, signer: signer.value, counter, nowMs: Date.now() };
   const signed = Buffer.from(invite(issuer, key.member, options)).toString('base64');

@@ -1,7 +1,7 @@
 /** `hedgerow up` and `down`: the whole set-up of a host in one command, and its removal. */
 
 import type { Command } from 'commander';
-import { defaultUpMode } from '../../host/network/index.ts';
+import { defaultUpMode } from '../../network/index.ts';
 import { daemonOptions, initOptions, nodeOptions } from '../config/index.ts';
 import { addTokenOptions, addWaitOption } from '../joining.ts';
 import { collectRepeatedFlag } from '../options.ts';

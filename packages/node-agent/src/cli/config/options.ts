@@ -20,19 +20,13 @@ import {
   routeModes,
   routingLimits,
 } from '../../contract/routing.ts';
-import { defaultListen } from '../../transport/agentAddress.ts';
+import { defaultListen } from '../../member/transport/agentAddress.ts';
 import { defaultStateDir } from './paths.ts';
 import * as types from './values.ts';
 
 /** The agent's options that have the same name in `Config`, and have a default. `AgentKeyWithoutDefault` lists those without one. */
 type AgentKeyWithDefault =
-  | 'listen'
-  | 'advertise'
-  | 'name'
-  | 'zone'
-  | 'routes'
-  | 'leakCollection'
-  | 'tuning';
+  'listen' | 'advertise' | 'name' | 'zone' | 'routes' | 'leakCollection' | 'tuning';
 type AgentKeyWithoutDefault =
   | 'preserveSource'
   | 'forwarding'

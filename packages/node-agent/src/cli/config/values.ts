@@ -6,8 +6,8 @@ import { isAbsolute } from 'node:path';
 import { formatAddress, parseAddress } from '@hedgerow/core/address';
 import { parseDuration } from '@hedgerow/core/internal/pool';
 import * as z from 'zod';
+import { parseAgentAddress } from '../../member/transport/agentAddress.ts';
 import { listenMultiaddrs, multiaddrOf } from '../../support/hostPort.ts';
-import { parseAgentAddress } from '../../transport/agentAddress.ts';
 
 /** How an option's text becomes a `T`. */
 export interface ValueType<T> {

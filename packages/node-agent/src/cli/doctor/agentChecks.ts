@@ -3,18 +3,18 @@
 import { type Condition, finding, riskOf } from '@hedgerow/core/internal/diagnostics';
 import { noticesOf } from '../../contract/notices.ts';
 import type { Status } from '../../contract/status.ts';
-import { familyOf } from '../../support/addresses.ts';
-import { formatList, plural, roundedDurationText } from '../../support/text.ts';
 import {
   isFullNetwork,
   isHeldWithin,
   isRemoved,
   poolsWithoutAddress,
   servesContainers,
-} from '../../wording/conditions.ts';
-import { overlapOutage } from '../../wording/overlapOutage.ts';
+} from '../../member/wording/conditions.ts';
+import { overlapOutage } from '../../member/wording/overlapOutage.ts';
+import { isDriverlessOverlap } from '../../runtimes/doctor/driverlessNetworks.ts';
+import { familyOf } from '../../support/addresses.ts';
+import { formatList, plural, roundedDurationText } from '../../support/text.ts';
 import { checkConnections } from './connections.ts';
-import { isDriverlessOverlap } from './driverlessNetworks.ts';
 import type { AgentFacts, DirectoryFacts, Facts } from './facts.ts';
 import { type Finding, faultFinding, okFinding, skippedFinding, toFinding } from './findings.ts';
 import { enableAgentCommand } from './services.ts';

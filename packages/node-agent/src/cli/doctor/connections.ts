@@ -1,10 +1,10 @@
 /** Checks the hosts that count as connected: an open connection may be stalled, or may be older than a firewall rule. */
 import type { NodeReport } from '../../contract/status.ts';
+import { ufwBlocksTcp } from '../../network/doctor/firewall/ufw.ts';
 import { nameOrId } from '../../support/text.ts';
 import { endpointOf, tryConnect } from './dial.ts';
 import type { ClosedPort, Facts } from './facts.ts';
 import { type Finding, faultFinding } from './findings.ts';
-import { ufwBlocksTcp } from './firewall/ufw.ts';
 
 /** Opens a new TCP connection to each host that answers the agent, and returns the ports that accept none. */
 export async function findClosedPorts(

@@ -2,11 +2,11 @@ import { alarm, recoveryStep, waiting as waitingFor } from '@hedgerow/core/inter
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { describe, expect, test } from 'vitest';
 import type { NodeReport, Status, TunnelStatus } from '../../contract/status.ts';
+import { parseIptables } from '../../network/doctor/firewall/iptables.ts';
 import { checkAgent } from './agentChecks.ts';
 import { allChecks, diagnose } from './diagnose.ts';
 import { doctorText } from './doctorText.ts';
 import type { Facts, NetworkFacts } from './facts.ts';
-import { parseIptables } from './firewall/iptables.ts';
 import { diagnoseSetUp } from './setUp.ts';
 
 const pool: Pool = { name: 'default', prefix: '10.0.0.0/16', blockLength: 26, subnet: 'pool' };

@@ -1,7 +1,17 @@
 /** The table of all checks. They are pure functions of the facts about a host. */
 
 import type { RecoveryStatus } from '../../contract/status.ts';
-import { isRemoved, servesContainers } from '../../wording/conditions.ts';
+import { checkNames } from '../../dns/doctor/checks.ts';
+import { isRemoved, servesContainers } from '../../member/wording/conditions.ts';
+import { checkSavedRulesets } from '../../network/doctor/firewall/savedRuleset.ts';
+import { checkTransit } from '../../network/doctor/firewall/transit.ts';
+import { checkIsolation } from '../../network/doctor/isolation.ts';
+import { checkKernel } from '../../network/doctor/kernel.ts';
+import { checkPackets } from '../../network/doctor/packets/check.ts';
+import { checkTunnel } from '../../network/doctor/tunnel.ts';
+import { checkNetworks, checkPlugin } from '../../runtimes/doctor/cniChecks.ts';
+import { checkDriverlessNetworks } from '../../runtimes/doctor/driverlessNetworks.ts';
+import { checkKernelModules, checkRuntimes } from '../../runtimes/doctor/runtimes.ts';
 import { withFlagNames } from '../flagNames.ts';
 import {
   checkAgent,
@@ -15,21 +25,11 @@ import {
   checkPorts,
   checkSmallPools,
 } from './agentChecks.ts';
-import { checkNetworks, checkPlugin } from './cniChecks.ts';
-import { checkNames } from './dns.ts';
-import { checkDriverlessNetworks } from './driverlessNetworks.ts';
 import { checkDuplicates } from './duplicates.ts';
 import type { AgentFacts, Facts } from './facts.ts';
 import { type Finding, type FindingWithCheckName, skippedFinding } from './findings.ts';
-import { checkSavedRulesets } from './firewall/savedRuleset.ts';
-import { checkTransit } from './firewall/transit.ts';
 import { checkBridges, checkFirewall, checkForwarding, checkRoutes } from './hostChecks.ts';
-import { checkIsolation } from './isolation.ts';
-import { checkKernel } from './kernel.ts';
-import { checkPackets } from './packets/check.ts';
-import { checkKernelModules, checkRuntimes } from './runtimes.ts';
 import { checkServices } from './services.ts';
-import { checkTunnel } from './tunnel.ts';
 
 /** Returns at least one finding, unless the check does not apply to this host. */
 type Check = (facts: Facts) => readonly Finding[];

@@ -1,8 +1,8 @@
 /** Reports the addresses that are live on two nodes. */
 import { adviceFor } from '@hedgerow/core/internal/diagnostics';
 import { callAgent } from '../../api/index.ts';
+import { duplicateAlarm } from '../../member/wording/duplicates.ts';
 import { formatList, nameOrId, plural } from '../../support/text.ts';
-import { duplicateAlarm } from '../../wording/duplicates.ts';
 import type { Facts } from './facts.ts';
 import { type Finding, okFinding, skippedFinding, toFinding } from './findings.ts';
 

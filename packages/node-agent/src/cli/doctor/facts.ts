@@ -5,14 +5,18 @@ import type { Alarm } from '@hedgerow/core/internal/cluster';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { DuplicateReport } from '../../contract/clusterView.ts';
 import type { NodeReport, NodeRoutes, Status, StatusNotice } from '../../contract/status.ts';
-import type { KernelDifference } from '../../host/network/index.ts';
+import type { DnsNameFacts } from '../../dns/doctor/facts.ts';
+import type { ForwardChain } from '../../network/doctor/firewall/chains.ts';
+import type { TransitDrop } from '../../network/doctor/firewall/transit.ts';
+import type {
+  DnsLookupResult,
+  InterfacePluginConfig,
+  PacketFacts,
+} from '../../network/doctor/packets/types.ts';
+import type { KernelDifference } from '../../network/index.ts';
+import type { Runtime, StoredNetwork } from '../../runtimes/setup/runtime.ts';
 import type { Config } from '../config/index.ts';
 import type { MissingModule } from '../system/kernelModules.ts';
-import type { Runtime, StoredNetwork } from '../system/runtime.ts';
-import type { ForwardChain } from './firewall/chains.ts';
-import type { TransitDrop } from './firewall/transit.ts';
-import type { DnsNameFacts } from './nameFacts.ts';
-import type { DnsLookupResult, InterfacePluginConfig, PacketFacts } from './packets/types.ts';
 
 /** All facts about a host that the checks of `hedgerow doctor` use. */
 export interface Facts {

@@ -3,11 +3,11 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { gatherCni } from '../../runtimes/doctor/gatherCni.ts';
 import type { Host } from '../system/host.ts';
 import { envIn, runCommand } from '../testCli.ts';
 import type { Diagnosis } from './diagnose.ts';
 import type { Facts } from './facts.ts';
-import { gatherCni } from './gatherCni.ts';
 import { gatherServices } from './services.ts';
 
 let base = '';

@@ -6,11 +6,23 @@ import { createServer } from 'node:net';
 import { dnsProbePath } from '@hedgerow/core/internal/claims';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
 import { apiSocketPath, callAgent } from '../../api/index.ts';
+import { libraryOpenerOf } from '../../containers/rundir/libraryMarker.ts';
 import { noticesOf } from '../../contract/notices.ts';
 import type { NodeReport } from '../../contract/status.ts';
-import { forwardingSysctls, readSysctl } from '../../host/machine/forwarding.ts';
-import { publishedState, realKernel, routeModeOf, scriptFile } from '../../host/network/index.ts';
-import { libraryOpenerOf } from '../../rundir/libraryMarker.ts';
+import { gatherDnsFacts } from '../../dns/doctor/gather.ts';
+import { gatherFirewall } from '../../network/doctor/firewall/gather.ts';
+import { unloadableRulesets } from '../../network/doctor/firewall/savedRuleset.ts';
+import { gatherTransitDrops } from '../../network/doctor/firewall/transit.ts';
+import { gatherKernelDifferences, gatherMissingModules } from '../../network/doctor/kernel.ts';
+import { gatherPackets } from '../../network/doctor/packets/gather.ts';
+import { lookUp } from '../../network/doctor/packets/lookup.ts';
+import { hostNamespace } from '../../network/doctor/packets/namespace.ts';
+import { answersInTunnel } from '../../network/doctor/packets/tunnelNeighbour.ts';
+import { forwardingSysctls, readSysctl } from '../../network/forwarding.ts';
+import { publishedState, realKernel, routeModeOf, scriptFile } from '../../network/index.ts';
+import { gatherDriverlessNetworks } from '../../runtimes/doctor/driverlessNetworks.ts';
+import { type CniDirectories, gatherCni } from '../../runtimes/doctor/gatherCni.ts';
+import { gatherRuntimes } from '../../runtimes/doctor/runtimes.ts';
 import { version } from '../../support/version.ts';
 import type { Config } from '../config/index.ts';
 import { defaultStateDir, upConfigFile, upDoneFile } from '../config/paths.ts';
@@ -21,12 +33,7 @@ import { neededModules } from '../system/kernelModules.ts';
 import { installAdvice } from '../system/packages.ts';
 import { awaitsConfirmDisk } from '../text/healthText.ts';
 import { endpointOf, tryConnect } from './dial.ts';
-import { gatherDriverlessNetworks } from './driverlessNetworks.ts';
 import type { AgentFacts, DialAttempt, Facts, PortFacts } from './facts.ts';
-import { gatherFirewall } from './firewall/gather.ts';
-import { unloadableRulesets } from './firewall/savedRuleset.ts';
-import { gatherTransitDrops } from './firewall/transit.ts';
-import { type CniDirectories, gatherCni } from './gatherCni.ts';
 import {
   areBlocksUnconfirmed,
   canAllocate,
@@ -36,15 +43,8 @@ import {
   readRunDirPools,
   runDirProblem,
 } from './gatherHost.ts';
-import { gatherDnsFacts } from './gatherNames.ts';
 import { inspectState, wasSetUpByUp } from './gatherState.ts';
 import { bridgeSysctls } from './hostChecks.ts';
-import { gatherKernelDifferences, gatherMissingModules } from './kernel.ts';
-import { gatherPackets } from './packets/gather.ts';
-import { lookUp } from './packets/lookup.ts';
-import { hostNamespace } from './packets/namespace.ts';
-import { answersInTunnel } from './packets/tunnelNeighbour.ts';
-import { gatherRuntimes } from './runtimes.ts';
 import { gatherServices } from './services.ts';
 
 /** The most peer addresses to try. Each attempt can take 1.5 s. */

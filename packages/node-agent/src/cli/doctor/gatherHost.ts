@@ -17,6 +17,13 @@ import {
 import type { FencedPool } from '@hedgerow/core/internal/fence';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import {
+  createOpenBlockCheck,
+  nodeFiles,
+  readBootId,
+  readUptimeSeconds,
+  rootProblem,
+} from '../../containers/rundir/index.ts';
+import {
   foreignNetworks,
   hostRoutes,
   orphanedRouteWarnings,
@@ -24,14 +31,7 @@ import {
   poolRouteTable,
   readLocalNetwork,
   withDriverBridges,
-} from '../../host/network/index.ts';
-import {
-  createOpenBlockCheck,
-  nodeFiles,
-  readBootId,
-  readUptimeSeconds,
-  rootProblem,
-} from '../../rundir/index.ts';
+} from '../../network/index.ts';
 import { listDirectory } from '../../support/files.ts';
 import type { DirectoryFacts, Facts } from './facts.ts';
 

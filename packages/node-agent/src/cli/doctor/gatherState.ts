@@ -3,9 +3,9 @@
 import { existsSync } from 'node:fs';
 import type { Alarm } from '@hedgerow/core/internal/cluster';
 import { adviceForUp, alarm } from '@hedgerow/core/internal/diagnostics';
-import { readMembershipEnd } from '../../agent/runtime/memberEnd.ts';
-import { scriptFile } from '../../host/network/index.ts';
-import { checkStateDirectory, type OpenedState, openState } from '../../store/index.ts';
+import { readMembershipEnd } from '../../member/runtime/memberEnd.ts';
+import { checkStateDirectory, type OpenedState, openState } from '../../member/store/index.ts';
+import { scriptFile } from '../../network/index.ts';
 import type { Config } from '../config/index.ts';
 import { defaultStateDir, upDoneFile } from '../config/paths.ts';
 import type { AgentFacts, DirectoryFacts } from './facts.ts';

@@ -5,17 +5,21 @@ import { prefixOf } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { defaultExportTable } from '../../contract/routing.ts';
 import type { Status } from '../../contract/status.ts';
-import { forwardingSysctls } from '../../host/machine/forwarding.ts';
-import { routeModeOf } from '../../host/network/index.ts';
-import { innerVxlanPort, wireguardDeviceName } from '../../host/network/tunnel/carrier.ts';
+import {
+  type ForwardChain,
+  firewalldCommand,
+  predictVerdict,
+} from '../../network/doctor/firewall/chains.ts';
+import { findBlockingDropRule } from '../../network/doctor/firewall/restrictions.ts';
+import { ufwBlocks } from '../../network/doctor/firewall/ufw.ts';
+import type { ProbedPaths } from '../../network/doctor/packets/types.ts';
+import { forwardingSysctls } from '../../network/forwarding.ts';
+import { routeModeOf } from '../../network/index.ts';
+import { innerVxlanPort, wireguardDeviceName } from '../../network/tunnel/carrier.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { plural, shellQuote } from '../../support/text.ts';
 import type { Facts } from './facts.ts';
 import { type Finding, faultFinding, okFinding, skippedFinding, toFinding } from './findings.ts';
-import { type ForwardChain, firewalldCommand, predictVerdict } from './firewall/chains.ts';
-import { findBlockingDropRule } from './firewall/restrictions.ts';
-import { ufwBlocks } from './firewall/ufw.ts';
-import type { ProbedPaths } from './packets/types.ts';
 import { areShadowed } from './shadowedAddresses.ts';
 
 /** The names of the sysctls for a bridge's proxy ARP and its delay. */

@@ -1,9 +1,10 @@
 /** The commands that create a Docker network again, and keep its containers. */
+
+import type { DockerNetwork } from '../../runtimes/setup/docker.ts';
+import { backendOptions, missingBackendOption } from '../../runtimes/setup/dockerFirewall.ts';
+import { networkName } from '../../runtimes/setup/runtime.ts';
 import { shellQuote } from '../../support/text.ts';
-import type { DockerNetwork } from '../system/docker.ts';
-import { backendOptions, missingBackendOption } from '../system/dockerFirewall.ts';
 import type { Host } from '../system/host.ts';
-import { networkName } from '../system/runtime.ts';
 
 interface Container {
   readonly Name: string;

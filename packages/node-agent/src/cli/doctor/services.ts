@@ -1,7 +1,7 @@
 /** Checks the services that containers need: that Docker's driver answers now, and that systemd starts each of them at the next boot. */
-import { defaultSocket } from '../../integrations/docker/defaults.ts';
-import { callEngine } from '../../integrations/docker/engine.ts';
-import { hasPluginSpec } from '../system/docker.ts';
+import { defaultSocket } from '../../runtimes/docker/defaults.ts';
+import { callEngine } from '../../runtimes/docker/engine.ts';
+import { hasPluginSpec } from '../../runtimes/setup/docker.ts';
 import { type Host, hasService } from '../system/host.ts';
 import type { Facts, RuntimeFacts, ServiceFacts } from './facts.ts';
 import { type Finding, faultFinding } from './findings.ts';

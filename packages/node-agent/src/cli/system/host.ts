@@ -2,8 +2,8 @@
 import { ok, type Result } from '@hedgerow/core';
 import type { Address } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/internal/pool';
-import type { Born } from '../../agent/index.ts';
 import type { PoolReport } from '../../contract/pools.ts';
+import type { Born } from '../../member/index.ts';
 import type { JoinTerms } from '../joining.ts';
 
 /** The text of a file, or the target of a symbolic link. */

@@ -1,7 +1,7 @@
 /** Finds missing kernel modules by using each in an empty network namespace. Lists of modules miss built-in and blocked ones. */
 
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { routeModeOf } from '../../host/network/index.ts';
+import { routeModeOf } from '../../network/index.ts';
 import { parseBoolean } from '../config/values.ts';
 import type { Host } from './host.ts';
 import { installAdvice } from './packages.ts';

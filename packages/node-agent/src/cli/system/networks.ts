@@ -1,10 +1,10 @@
 /** Finds the container runtimes of this host, and their networks. */
-import { findCni } from './cni.ts';
-import { type CniFiles, readCniFiles } from './cniFiles.ts';
-import { findDocker } from './docker.ts';
+import { findCni } from '../../runtimes/setup/cni.ts';
+import { type CniFiles, readCniFiles } from '../../runtimes/setup/cniFiles.ts';
+import { findDocker } from '../../runtimes/setup/docker.ts';
+import { findPodman } from '../../runtimes/setup/podman.ts';
+import type { Runtime } from '../../runtimes/setup/runtime.ts';
 import type { Host } from './host.ts';
-import { findPodman } from './podman.ts';
-import type { Runtime } from './runtime.ts';
 
 /** These are the runtimes and the CNI files of a host. */
 export interface NetworkFacts {

@@ -11,8 +11,8 @@ import type {
   StatusAdvice,
   StatusNotice,
 } from '../../contract/status.ts';
-import { explainWaiting, isHeldWithin, waitingText } from '../../wording/conditions.ts';
-import { furtherStepsHint, safeStepsIfCutOff } from '../../wording/outageSteps.ts';
+import { explainWaiting, isHeldWithin, waitingText } from '../../member/wording/conditions.ts';
+import { furtherStepsHint, safeStepsIfCutOff } from '../../member/wording/outageSteps.ts';
 import { isRoutineWait } from '../leaveProgress.ts';
 import { colourByTone, type Tone } from './terminal.ts';
 

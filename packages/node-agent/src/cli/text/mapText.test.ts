@@ -1,8 +1,8 @@
 import type { Ownership } from '@hedgerow/core/internal/ownership';
 import { describe, expect, test } from 'vitest';
-import { mapReport } from '../../agent/status/mapReport.ts';
-import { badgesOf } from '../../api/map/badges.ts';
 import type { BlockUse, NodeReport } from '../../contract/status.ts';
+import { badgesOf } from '../../map/badges.ts';
+import { mapReport } from '../../member/status/mapReport.ts';
 import { mapText, singleLineMap } from './mapText.ts';
 
 function piece(prefix: string, owner: string, disputed = false): Ownership {

@@ -4,7 +4,6 @@
  */
 import { addressAt, formatAddress, type Prefix, prefixOf, sizeOf } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
-import { type Badge, badgesOf } from '../../api/map/badges.ts';
 import type {
   BlockUse,
   MapPiece,
@@ -13,10 +12,11 @@ import type {
   NodeReport,
   PoolMap,
 } from '../../contract/status.ts';
+import { type Badge, badgesOf } from '../../map/badges.ts';
+import type { KnownDuplicate } from '../../member/wording/duplicates.ts';
+import { ownedText, rangesByHost, rangesText } from '../../member/wording/hostSpace.ts';
 import { withPrefixLength } from '../../support/addresses.ts';
 import { formatCount, plural, shortId } from '../../support/text.ts';
-import type { KnownDuplicate } from '../../wording/duplicates.ts';
-import { ownedText, rangesByHost, rangesText } from '../../wording/hostSpace.ts';
 import { colourByIndex, colourByTone, type Screen, table } from './terminal.ts';
 
 /** The data from which `hedgerow map` draws the pools. */

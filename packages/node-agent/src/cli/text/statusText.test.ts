@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { addressesText, addressText } from '../../containers/commands/addresses.ts';
 import type { NodeReport, Status } from '../../contract/status.ts';
-import { addressesText, addressText } from '../commands/addresses.ts';
 import { statusText } from './statusText.ts';
 
 const plain = { colour: false };

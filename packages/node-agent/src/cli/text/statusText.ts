@@ -16,6 +16,13 @@ import type {
   TunnelStatus,
 } from '../../contract/status.ts';
 import {
+  isRemoved,
+  poolsWithoutAddress,
+  servesContainers,
+} from '../../member/wording/conditions.ts';
+import { pinsText } from '../../member/wording/pins.ts';
+import { migrationText } from '../../migration/commands/migrationText.ts';
+import {
   addressCountText,
   formatCount,
   formatList,
@@ -24,11 +31,8 @@ import {
   roundedDurationText,
   shortId,
 } from '../../support/text.ts';
-import { isRemoved, poolsWithoutAddress, servesContainers } from '../../wording/conditions.ts';
-import { pinsText } from '../../wording/pins.ts';
 import { drainsText } from './drainsText.ts';
 import { awaitsConfirmDisk, healthText } from './healthText.ts';
-import { migrationText } from './migrationText.ts';
 import { nodesText } from './nodesText.ts';
 import { scatteredFreeSpaceText, strandedAddressesText } from './scattered.ts';
 import { colourByTone, type Screen, type Tone, table } from './terminal.ts';

@@ -3,7 +3,7 @@ import { must, ok, type Result, refuse } from '@hedgerow/core';
 import { checkPools, type Pool } from '@hedgerow/core/internal/pool';
 import { foundingPools } from '../foundingPools.ts';
 import type { PoolKind } from '../poolSpecs.ts';
-import type { RunningMember } from '../startMember.ts';
+import type { RunningMember } from '../runningMember.ts';
 import { applyIfEdited } from './lastOptions.ts';
 import { planPoolEdit } from './poolDifference.ts';
 

@@ -1,7 +1,7 @@
 /** Remembers a list option from the last start that applied it, so that a later start applies only what was edited. */
 import { isDeepStrictEqual } from 'node:util';
 import { ok, type Result } from '@hedgerow/core';
-import type { RunningMember } from '../startMember.ts';
+import type { RunningMember } from '../runningMember.ts';
 
 /**
  * Calls `apply` unless the option is unchanged, and stores the option once that has succeeded. `last` is undefined at a first

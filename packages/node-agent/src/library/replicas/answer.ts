@@ -1,14 +1,14 @@
 /** Answers the polls of listed replicas. The transport has checked that they have the secret. */
 import { existsSync } from 'node:fs';
 import type { Result } from '@hedgerow/core';
-import { formerStatePath } from '../../agent/setup/storedMember.ts';
 import type { Agent } from '../../contract/agent.ts';
-import { checkStateDirUnused } from '../../store/index.ts';
-import type { PollService } from '../../transport/types.ts';
+import { formerStatePath } from '../../member/setup/storedMember.ts';
+import { checkStateDirUnused } from '../../member/store/index.ts';
+import type { PollService } from '../../member/transport/types.ts';
 import { withPublicCode } from '../errors.ts';
 import { createInvitation } from '../invitation.ts';
 import { lostMajorityAdvice, movedVolumeAdvice, needsAloneOption } from '../quorumAdvice.ts';
-import type { RunningMember } from '../startMember.ts';
+import type { RunningMember } from '../runningMember.ts';
 import { type Answer, type Offer, questionShape } from './messages.ts';
 import type { LocalReplica } from './self.ts';
 

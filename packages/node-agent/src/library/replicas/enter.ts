@@ -1,10 +1,10 @@
 /** Makes a replica a member: it founds the cluster, or joins through any listed replica. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { type InitOptions, initCluster } from '../../agent/setup/initCluster.ts';
-import { authorityKeyPath, prepareKey } from '../../store/index.ts';
+import { type InitOptions, initCluster } from '../../member/setup/initCluster.ts';
+import { authorityKeyPath, prepareKey } from '../../member/store/index.ts';
+import { listenForPolls } from '../../member/transport/replicaPoll.ts';
 import { removeDurably } from '../../support/disk.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
-import { listenForPolls } from '../../transport/replicaPoll.ts';
 import { joinInvited } from '../firstStart.ts';
 import { parseInvitation } from '../invitation.ts';
 import { pollService } from './answer.ts';

@@ -1,6 +1,6 @@
 /** Asks the listed replicas what runs at their entries. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { pollReplica } from '../../transport/replicaPoll.ts';
+import { pollReplica } from '../../member/transport/replicaPoll.ts';
 import { listEntryOfProcess } from './decide.ts';
 import { addressOf } from './list.ts';
 import { type Answer, answerShape, type PollQuestion, type PollResults } from './messages.ts';

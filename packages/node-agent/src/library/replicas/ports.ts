@@ -1,7 +1,7 @@
 /** Chooses where a listed replica listens. Replicas that share a host take its listed ports in turn. */
 import { type Result, refuse } from '@hedgerow/core';
-import { lookUpHost } from '../../transport/hostLookup.ts';
-import { ownAddresses } from '../../transport/index.ts';
+import { lookUpHost } from '../../member/transport/hostLookup.ts';
+import { ownAddresses } from '../../member/transport/index.ts';
 import { addressOf, splitEntry } from './list.ts';
 import type { LocalReplica } from './self.ts';
 

@@ -6,7 +6,7 @@ import { reportBug } from '../../support/bugs.ts';
 import { createForgetter } from '../forgetLost.ts';
 import { becomeOperator } from '../invitation.ts';
 import { removeReplica } from '../removeReplica.ts';
-import type { RunningMember } from '../startMember.ts';
+import type { RunningMember } from '../runningMember.ts';
 import { isLeavingOrRemoved, recordEntryHolders } from './answer.ts';
 import { withLoop } from './background.ts';
 import { clusterAnswers, unanimousMembers } from './decide.ts';

@@ -7,7 +7,7 @@ import { isLargeCluster } from '@hedgerow/core/internal/cluster';
 import type { Agent } from '../../contract/agent.ts';
 import { reportBug } from '../../support/bugs.ts';
 import { warnProgram } from '../../support/warnProgram.ts';
-import type { RunningMember } from '../startMember.ts';
+import type { RunningMember } from '../runningMember.ts';
 import { createInviter, isLeavingOrRemoved } from './answer.ts';
 import { withLoop } from './background.ts';
 import { clusterAnswers } from './decide.ts';

@@ -3,8 +3,8 @@ import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import type { Env, NodeState } from '@hedgerow/core/internal/cluster';
 import { NameLogLoader, type NameLogOutput } from '@hedgerow/core/internal/nameLog';
 import { type Machine, Random } from '@hedgerow/core/testing';
-import { SharedNames } from '../../agent/runtime/sharedNames.ts';
-import type { Store } from '../../store/index.ts';
+import { SharedNames } from '../../ipam/names/nameLog.ts';
+import type { Store } from '../../member/store/index.ts';
 import type { Timers } from '../../support/timers.ts';
 import { afterNameLogDelay, nameLogNowMs } from './clock.ts';
 

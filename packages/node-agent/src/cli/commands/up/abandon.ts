@@ -5,7 +5,7 @@
 import { join } from 'node:path';
 import type { Result } from '@hedgerow/core';
 import { contains, formatAddress, prefixOf } from '@hedgerow/core/address';
-import { forceCommand } from '../../../wording/removals.ts';
+import { forceCommand } from '../../../member/wording/removals.ts';
 import { defaultStateDir } from '../../config/paths.ts';
 import type { Host, LocalMember } from '../../system/host.ts';
 import { parseRanges, type UsedRange } from '../../system/ranges.ts';

@@ -1,9 +1,9 @@
 /** The step of `up` after which the agent runs and the node can allocate. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { defaultSocket } from '../../../integrations/docker/defaults.ts';
+import { defaultSocket } from '../../../runtimes/docker/defaults.ts';
+import type { Runtime } from '../../../runtimes/setup/runtime.ts';
 import { version } from '../../../support/version.ts';
 import { type Host, hasService } from '../../system/host.ts';
-import type { Runtime } from '../../system/runtime.ts';
 import { removedRefusal } from './membership.ts';
 import type { Step } from './runner.ts';
 

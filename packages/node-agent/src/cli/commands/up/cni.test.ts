@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { findCni } from '../../system/cni.ts';
-import { readCniFiles } from '../../system/cniFiles.ts';
+import { findCni } from '../../../runtimes/setup/cni.ts';
+import { readCniFiles } from '../../../runtimes/setup/cniFiles.ts';
 import { FakeHost } from './testHost.ts';
 
 it.each([

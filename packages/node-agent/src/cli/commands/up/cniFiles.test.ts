@@ -1,7 +1,7 @@
 // Network files are read by their structure, however they are spelled.
 import { formatPrefix } from '@hedgerow/core/address';
 import { expect, it } from 'vitest';
-import { type CniFiles, confDir, readCniFiles } from '../../system/cniFiles.ts';
+import { type CniFiles, confDir, readCniFiles } from '../../../runtimes/setup/cniFiles.ts';
 
 function read(text: string, name = 'a.conf'): CniFiles {
   return readCniFiles({

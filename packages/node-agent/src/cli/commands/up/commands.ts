@@ -1,9 +1,9 @@
 /** Connects the stages of `up` and `down` to the command line and the real host. */
 import type { Result } from '@hedgerow/core';
-import { authorityKeyPath } from '../../../agent/index.ts';
+import { authorityKeyPath } from '../../../member/index.ts';
+import { recordRuntimes } from '../../../runtimes/setup/runtimeRecord.ts';
 import { printResult } from '../../output.ts';
 import type { Host } from '../../system/host.ts';
-import { recordRuntimes } from '../../system/runtimeRecord.ts';
 import { parseReleaseDurable } from '../departures.ts';
 import type { CommandContext } from '../types.ts';
 import { reclaimCommand } from './abandon.ts';

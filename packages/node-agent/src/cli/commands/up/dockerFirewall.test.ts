@@ -1,6 +1,6 @@
 import { ok, refuse } from '@hedgerow/core';
 import { expect, test } from 'vitest';
-import { backendOptions, checkNetworkFitsBackend } from '../../system/dockerFirewall.ts';
+import { backendOptions, checkNetworkFitsBackend } from '../../../runtimes/setup/dockerFirewall.ts';
 import type { Host } from '../../system/host.ts';
 
 /** A program without an output fails. */

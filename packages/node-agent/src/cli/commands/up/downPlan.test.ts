@@ -2,7 +2,7 @@
 import { must, ok, refuse } from '@hedgerow/core';
 import { parseAddress } from '@hedgerow/core/address';
 import { beforeEach, expect, it } from 'vitest';
-import { tunnelDeviceName } from '../../../host/network/index.ts';
+import { tunnelDeviceName } from '../../../network/index.ts';
 import { gatherDownFacts } from './facts.ts';
 import {
   down,

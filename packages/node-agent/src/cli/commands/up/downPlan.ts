@@ -2,14 +2,14 @@
 import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { defaultRunDir } from '@hedgerow/core/internal/claims';
+import { stopDns } from '../../../dns/commands/upStep.ts';
+import { isPluginNeeded } from '../../../runtimes/setup/cni.ts';
+import { networkName } from '../../../runtimes/setup/runtime.ts';
 import { formatList, plural } from '../../../support/text.ts';
 import { defaultStateDir } from '../../config/paths.ts';
-import { isPluginNeeded } from '../../system/cni.ts';
 import { type Host, hasService, type LocalMember, systemctl } from '../../system/host.ts';
 import { removeOwnFiles } from '../../system/ownFiles.ts';
-import { networkName } from '../../system/runtime.ts';
 import { recordAbandonedPools } from './abandon.ts';
-import { stopDns } from './dns.ts';
 import type { DownFacts } from './facts.ts';
 import { removeFirewalldLeftovers } from './firewalldLeftovers.ts';
 import { removeScriptRules } from './forwarding.ts';

@@ -1,11 +1,11 @@
 /** What `up` does for the encrypted tunnel: it chooses it for a public address, checks that it can work, and adopts it from other hosts. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { defaultUpMode, routeModeOf } from '../../../host/network/index.ts';
+import { wireguardObstacle } from '../../../network/commands/wireguard.ts';
+import { defaultUpMode, routeModeOf } from '../../../network/index.ts';
 import { envVariableName } from '../../config/index.ts';
 import { clearTextFile } from '../../config/paths.ts';
 import type { Host } from '../../system/host.ts';
 import { writeOwnFiles } from '../../system/ownFiles.ts';
-import { wireguardObstacle } from '../../system/wireguard.ts';
 import type { UpFacts } from './facts.ts';
 import { stillMemberText } from './membership.ts';
 import type { UpRequest } from './request.ts';

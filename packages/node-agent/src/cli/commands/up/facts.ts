@@ -1,7 +1,10 @@
 /** Gathers the facts about the host from which `up` and `down` plan their steps. It changes nothing. */
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { dnsObstacle } from '../../../dns/commands/dnsmasq.ts';
+import { type DnsFacts, isDnsEnabled } from '../../../dns/commands/upStep.ts';
+import { networkName, type Runtime } from '../../../runtimes/setup/runtime.ts';
+import { recordedRuntimes } from '../../../runtimes/setup/runtimeRecord.ts';
 import { upDoneFile } from '../../config/paths.ts';
-import { dnsObstacle } from '../../system/dnsmasq.ts';
 import { type Host, hasService, type LocalMember } from '../../system/host.ts';
 import { type MissingModule, missingModules } from '../../system/kernelModules.ts';
 import { hasLostState } from '../../system/lostState.ts';
@@ -9,10 +12,7 @@ import { gatherNetworks, type NetworkFacts } from '../../system/networks.ts';
 import { ownPaths } from '../../system/ownFiles.ts';
 import { installAdvice } from '../../system/packages.ts';
 import { hostRanges, type UsedRange } from '../../system/ranges.ts';
-import { networkName, type Runtime } from '../../system/runtime.ts';
-import { recordedRuntimes } from '../../system/runtimeRecord.ts';
 import { liveAddresses } from './abandon.ts';
-import { type DnsFacts, isDnsEnabled } from './dns.ts';
 import { gatherMembership, type MembershipFacts } from './membership.ts';
 import { gatherSettings, type SettingsFacts } from './settings.ts';
 

@@ -1,5 +1,5 @@
 /** Removes what stays on a firewalld host after the agent's policy and zone are deleted. */
-import { tunnelDeviceName } from '../../../host/network/index.ts';
+import { tunnelDeviceName } from '../../../network/index.ts';
 import type { Host } from '../../system/host.ts';
 
 /** Removes firewalld's backups of the cluster's policy and zone. */

@@ -1,7 +1,7 @@
 // Who is in charge of the firewall after `up`, on a new host and on one that 0.2.0 set up.
 import { must, refuse } from '@hedgerow/core';
 import { expect, it } from 'vitest';
-import { scriptFile } from '../../../host/network/index.ts';
+import { scriptFile } from '../../../network/index.ts';
 import { upConfigFile, upDoneFile } from '../../config/paths.ts';
 import { gatherSettings } from './settings.ts';
 import {

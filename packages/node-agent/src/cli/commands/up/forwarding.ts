@@ -4,7 +4,7 @@
  */
 import { basename } from 'node:path';
 import { ok, type Result } from '@hedgerow/core';
-import { scriptFile } from '../../../host/network/index.ts';
+import { scriptFile } from '../../../network/index.ts';
 import { upDoneFile } from '../../config/paths.ts';
 import { parseBoolean } from '../../config/values.ts';
 import { type Host, systemctl } from '../../system/host.ts';

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ok } from '@hedgerow/core';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { type KernelState, publishState, unmanagedState } from '../../../host/network/index.ts';
-import { FakeKernel } from '../../../host/network/testKernel.ts';
+import { type KernelState, publishState, unmanagedState } from '../../../network/index.ts';
+import { FakeKernel } from '../../../network/testKernel.ts';
 import { waitForForwarding } from './forwardingWait.ts';
 import { refusalOf } from './testHost.ts';
 

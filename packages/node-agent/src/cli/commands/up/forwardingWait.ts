@@ -6,7 +6,7 @@ import {
   type KernelPartName,
   publishedState,
   realKernel,
-} from '../../../host/network/index.ts';
+} from '../../../network/index.ts';
 import { waitFor } from '../../agentCalls.ts';
 
 /**

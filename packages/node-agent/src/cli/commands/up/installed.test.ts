@@ -1,11 +1,11 @@
 // What `up` and `doctor` learn from the programs and the kernel of a fake host.
 import { must } from '@hedgerow/core';
 import { beforeEach, describe, expect, it } from 'vitest';
+import { parseIptables } from '../../../network/doctor/firewall/iptables.ts';
+import { checkRuntimes, gatherRuntimes } from '../../../runtimes/doctor/runtimes.ts';
+import { recordRuntimes } from '../../../runtimes/setup/runtimeRecord.ts';
 import type { Facts } from '../../doctor/facts.ts';
-import { parseIptables } from '../../doctor/firewall/iptables.ts';
-import { checkRuntimes, gatherRuntimes } from '../../doctor/runtimes.ts';
 import { gatherNetworks } from '../../system/networks.ts';
-import { recordRuntimes } from '../../system/runtimeRecord.ts';
 import { FakeHost, linesOf, refusalOf, up, upPlan } from './testHost.ts';
 
 let host: FakeHost;

@@ -1,8 +1,9 @@
 /** Tells the user of `up` how to remove the hosts that do not answer. */
+
+import { outageActions } from '../../../member/wording/outageSteps.ts';
+import { commandOf, sameNameNotes } from '../../../member/wording/removals.ts';
 import { isCausedByOutage } from '../../../support/outage.ts';
 import { formatList, nameOrId } from '../../../support/text.ts';
-import { outageActions } from '../../../wording/outageSteps.ts';
-import { commandOf, sameNameNotes } from '../../../wording/removals.ts';
 import type { Diagnosis } from '../../doctor/diagnose.ts';
 import type { FindingWithCheckName } from '../../doctor/findings.ts';
 import { keyLostAdvice, keyNeededAdvice, storedKeyPath } from '../../forgetAdvice.ts';

@@ -1,13 +1,13 @@
 /** The first step of `up`: create a cluster, join one, or remain a member. */
 
 import { ok, type Result, refuse } from '@hedgerow/core';
+import type { Runtime } from '../../../runtimes/setup/runtime.ts';
 import { initOptions } from '../../config/index.ts';
 import { defaultStateDir } from '../../config/paths.ts';
 import { type Host, systemctl } from '../../system/host.ts';
 import { hasLostState, lostStateText } from '../../system/lostState.ts';
 import { ownPaths } from '../../system/ownFiles.ts';
 import { checkNoOverlap, chooseFreePool, type UsedRange } from '../../system/ranges.ts';
-import type { Runtime } from '../../system/runtime.ts';
 import { parsePools } from '../init.ts';
 import { abandonedRanges } from './abandon.ts';
 import type { UpRequest } from './request.ts';

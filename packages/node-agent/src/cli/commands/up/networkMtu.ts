@@ -1,9 +1,9 @@
 /** Chooses the MTU of the networks that `up` creates. A container with a larger one than the tunnel loses its first large datagram. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { callAgent } from '../../../api/index.ts';
-import { publishedState, realKernel } from '../../../host/network/index.ts';
-import { readShowCommandRows } from '../../../host/network/kernel/access.ts';
-import { defaultMtu, type LinkRow, mtuOf } from '../../../host/network/tunnel/device.ts';
+import { publishedState, realKernel } from '../../../network/index.ts';
+import { readShowCommandRows } from '../../../network/kernel/access.ts';
+import { defaultMtu, type LinkRow, mtuOf } from '../../../network/tunnel/device.ts';
 import { waitFor } from '../../agentCalls.ts';
 import { minWaitMs } from './forwardingWait.ts';
 

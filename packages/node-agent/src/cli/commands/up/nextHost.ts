@@ -2,7 +2,7 @@
 import type { Result } from '@hedgerow/core';
 import { promotionCommand } from '@hedgerow/core/internal/diagnostics';
 import type { MemberReport } from '../../../contract/members.ts';
-import { decodeToken } from '../../../identity/token/index.ts';
+import { decodeToken } from '../../../member/identity/token/index.ts';
 import { nameOrId } from '../../../support/text.ts';
 import { isFounder, type OutageMembers } from '../../roster.ts';
 

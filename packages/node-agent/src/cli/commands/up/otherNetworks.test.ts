@@ -1,7 +1,7 @@
 import { must, ok, refuse } from '@hedgerow/core';
 import { expect, it, vi } from 'vitest';
-import { gatherRuntimes } from '../../doctor/runtimes.ts';
-import { findDocker } from '../../system/docker.ts';
+import { gatherRuntimes } from '../../../runtimes/doctor/runtimes.ts';
+import { findDocker } from '../../../runtimes/setup/docker.ts';
 import { type FakeHost, hostThatIsUp, up } from './testHost.ts';
 
 const pools = ['default=10.1.0.0/16', 'back=10.2.0.0/16'];

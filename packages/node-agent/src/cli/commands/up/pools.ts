@@ -2,9 +2,9 @@
 
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { PoolReport } from '../../../contract/pools.ts';
+import type { Runtime } from '../../../runtimes/setup/runtime.ts';
 import type { Host } from '../../system/host.ts';
 import { servesHost } from '../../system/networkPools.ts';
-import type { Runtime } from '../../system/runtime.ts';
 
 type Pools = readonly PoolReport[];
 

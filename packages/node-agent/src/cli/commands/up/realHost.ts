@@ -2,10 +2,10 @@
 import { existsSync, lstatSync, readlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { scanAddresses } from '../../../host/leaks/index.ts';
-import { wouldStartDocker } from '../../../integrations/docker/connection.ts';
-import { defaultEngineSocket } from '../../../integrations/docker/defaults.ts';
-import { callEngine } from '../../../integrations/docker/engine.ts';
+import { scanAddresses } from '../../../containers/leaks/index.ts';
+import { wouldStartDocker } from '../../../runtimes/docker/connection.ts';
+import { defaultEngineSocket } from '../../../runtimes/docker/defaults.ts';
+import { callEngine } from '../../../runtimes/docker/engine.ts';
 import { mkdirDurably, removeDurably, symlinkDurably } from '../../../support/disk.ts';
 import { listDirectory, textOrEmpty } from '../../../support/files.ts';
 import { readInputText } from '../../../support/inputFile.ts';

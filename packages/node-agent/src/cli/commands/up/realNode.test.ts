@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { must, ok } from '@hedgerow/core';
 import { expect, it, onTestFinished } from 'vitest';
-import { createKey, signerOf, writeKey } from '../../../identity/keys/index.ts';
+import { createKey, signerOf, writeKey } from '../../../member/identity/keys/index.ts';
 import type { CallerContext } from '../types.ts';
 import { realNode } from './realNode.ts';
 

@@ -4,25 +4,25 @@ import { existsSync } from 'node:fs';
 import { ok, type Result } from '@hedgerow/core';
 import { decodeGenesis } from '@hedgerow/core/internal/membership';
 import type { Pool } from '@hedgerow/core/internal/pool';
-import { authorityKeyPath, findStoredMember, liveHolders } from '../../../agent/index.ts';
 import { apiSocketPath, callAgent } from '../../../api/index.ts';
-import { removeClaims } from '../../../host/dns/claimsFile.ts';
-import { removeCopies } from '../../../host/dns/copiesFile.ts';
-import { AgentEnabledForwarding, clearKernel } from '../../../host/network/index.ts';
-import { readBootId } from '../../../rundir/index.ts';
+import { readBootId } from '../../../containers/rundir/index.ts';
+import { removeClaims } from '../../../dns/claimsFile.ts';
+import { removeCopies } from '../../../dns/copiesFile.ts';
+import { authorityKeyPath, findStoredMember, liveHolders } from '../../../member/index.ts';
 import {
   archiveDamagedState,
   checkStateDirUnused,
   damagedState,
   moveState,
   openState,
-} from '../../../store/index.ts';
+} from '../../../member/store/index.ts';
+import { AgentEnabledForwarding, clearKernel } from '../../../network/index.ts';
+import { withDockerNames } from '../../../runtimes/commands/dockerNames.ts';
 import { mkdirDurably, removeDurably, renameDurably } from '../../../support/disk.ts';
 import { probeNetwork, tunnelNetwork } from '../../../support/holderNames.ts';
 import { isSocketListening } from '../../../support/sockets.ts';
 import { type OnWait, retryAcrossRestart } from '../../agentCalls.ts';
 import { type Config, parseDuration } from '../../config/index.ts';
-import { withDockerNames } from '../../dockerNames.ts';
 import { readRunDirPools } from '../../doctor/gatherHost.ts';
 import { earlierClusterId } from '../../earlierCluster.ts';
 import { waitUntilAbleToLeave } from '../../leaveCheck.ts';

@@ -5,12 +5,7 @@ import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import { dnsDomain, dnsProbePath } from '@hedgerow/core/internal/claims';
 import { callAgent } from '../../../api/index.ts';
 import type { Status } from '../../../contract/status.ts';
-import {
-  defaultUpMode,
-  routeModeOf,
-  scriptFile,
-  scriptState,
-} from '../../../host/network/index.ts';
+import { defaultUpMode, routeModeOf, scriptFile, scriptState } from '../../../network/index.ts';
 import { isCausedByOutage, isUnansweredDial } from '../../../support/outage.ts';
 import { formatList, nameOrId, plural } from '../../../support/text.ts';
 import { retryAcrossRestart, waitFor } from '../../agentCalls.ts';

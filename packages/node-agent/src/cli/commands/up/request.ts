@@ -1,7 +1,7 @@
 /** What the user asks of `up` and `down`, read from the command line and validated. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { defaultRunDir } from '@hedgerow/core/internal/claims';
-import { decodeToken } from '../../../identity/token/index.ts';
+import { decodeToken } from '../../../member/identity/token/index.ts';
 import { badTimeout } from '../../agentCalls.ts';
 import { parseDuration } from '../../config/index.ts';
 import { defaultConfigFile, defaultStateDir } from '../../config/paths.ts';

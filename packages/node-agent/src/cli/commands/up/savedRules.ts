@@ -1,6 +1,7 @@
 /** Warns of the rules that `down` cannot remove, because the user has saved them in a file. */
-import { tunnelDeviceName } from '../../../host/network/index.ts';
-import { rulesetsWithPrefix } from '../../doctor/firewall/savedRuleset.ts';
+
+import { rulesetsWithPrefix } from '../../../network/doctor/firewall/savedRuleset.ts';
+import { tunnelDeviceName } from '../../../network/index.ts';
 import type { Host } from '../../system/host.ts';
 
 /** Names each saved ruleset that has this cluster's rules. */

@@ -6,7 +6,11 @@ import { join } from 'node:path';
 import { ok, type Result } from '@hedgerow/core';
 import { callAgent, type TokenRequest } from '../../../api/index.ts';
 import type { TokenReport } from '../../../contract/tokens.ts';
-import { type DecodedToken, decodeToken, encodeToken } from '../../../identity/token/index.ts';
+import {
+  type DecodedToken,
+  decodeToken,
+  encodeToken,
+} from '../../../member/identity/token/index.ts';
 import { removeDurably, writeDurably } from '../../../support/disk.ts';
 import { textOrEmpty } from '../../../support/files.ts';
 import type { Config } from '../../config/index.ts';

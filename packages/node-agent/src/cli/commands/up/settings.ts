@@ -7,7 +7,7 @@ import {
   type ScriptState,
   scriptFile,
   scriptState,
-} from '../../../host/network/index.ts';
+} from '../../../network/index.ts';
 import {
   commonOptions,
   daemonOptions,

@@ -4,7 +4,7 @@ import { basename, dirname } from 'node:path';
 import { must, ok, type Result, refuse } from '@hedgerow/core';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { PoolReport } from '../../../contract/pools.ts';
-import { scriptFile } from '../../../host/network/index.ts';
+import { scriptFile } from '../../../network/index.ts';
 import { version } from '../../../support/version.ts';
 import { parseConfigFile } from '../../config/load.ts';
 import { upConfigFile, upDoneFile } from '../../config/paths.ts';

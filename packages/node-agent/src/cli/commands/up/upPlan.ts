@@ -1,12 +1,12 @@
 /** The plan of `hedgerow up`: a pure function of the request and the facts. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { bridgeName } from '../../../host/network/index.ts';
+import { planDns } from '../../../dns/commands/upStep.ts';
+import { bridgeName } from '../../../network/index.ts';
+import { networkName, type Runtime } from '../../../runtimes/setup/runtime.ts';
 import { checkModules } from '../../system/kernelModules.ts';
 import { networkPools } from '../../system/networkPools.ts';
 import { checkNoOverlap, type UsedRange } from '../../system/ranges.ts';
-import { networkName, type Runtime } from '../../system/runtime.ts';
 import { startAgentStep } from './agentStep.ts';
-import { planDns } from './dns.ts';
 import { clearTextSteps, encryptionNotices, withEncryptionIfRequired } from './encryption.ts';
 import type { UpFacts } from './facts.ts';
 import { forwardingStep } from './forwarding.ts';

@@ -1,0 +1,125 @@
+/** Adds the parts of a host: its findings, the run directory and the routes. */
+import { ok, type Result } from '@hedgerow/core';
+import { defaultRunDir } from '@hedgerow/core/internal/claims';
+import type { Input } from '@hedgerow/core/internal/cluster';
+import type { Pool } from '@hedgerow/core/internal/pool';
+import type { Log } from '../contract/log.ts';
+import type { BaseParts } from '../member/runtime/assemble.ts';
+import type { HostParts } from '../member/runtime/parts.ts';
+import { rangePools } from '../member/runtime/poolKinds.ts';
+import type { Shell } from '../member/runtime/shell.ts';
+import type { HostTasks } from '../member/runtime/tasks.ts';
+import { openRoutes } from '../network/agent/routing.ts';
+import {
+  AgentEnabledForwarding,
+  areSameNetworks,
+  type HostNetwork,
+  readMasqueradedPools,
+  routeModeOf,
+} from '../network/index.ts';
+import { reportBug } from '../support/bugs.ts';
+import { openFindings } from './findings.ts';
+import { effectiveCooldownMs } from './locations.ts';
+import { createPoolFiles, publicationsOf } from './poolFiles.ts';
+import { createRunDirectory, nodeFiles, type RunDirectory } from './rundir/index.ts';
+
+type HostScanner = HostTasks['kernel']['check'];
+
+/** Builds a host. `createTasks` must not read `parts.tasks`. */
+export async function assembleHost(
+  base: BaseParts,
+  bootId: string,
+  createTasks: (parts: HostParts) => HostParts['tasks'],
+): Promise<Result<HostParts>> {
+  const { options, state, log } = base;
+  const masqueraded = options.masqueradeNetwork && readMasqueradedPools(options.masqueradeNetwork);
+  if (masqueraded && !masqueraded.ok) return masqueraded;
+  const pools = (): readonly Pool[] => rangePools(base);
+  // Inspect the host before plugins can allocate, or a pool on the LAN could allocate this host's own address.
+  const findings = await openFindings(state, log, bootId);
+  const files = publicationsOf({ ...base, pools: pools(), host: { findings } }).map(
+    ({ file }) => file,
+  );
+  const ownForwarding = new AgentEnabledForwarding(options.runDir ?? defaultRunDir, bootId);
+  const runDirectory = openRunDirectory(base, bootId, files, (reuse) => tasks.kernel.check(reuse));
+  if (!runDirectory.ok) return runDirectory;
+  const { network } = state.store.identity;
+  const onNetworks = (networks: readonly HostNetwork[]): void => {
+    if (!areSameNetworks(networks, findings.localNetwork.networks)) tasks.host.check();
+  };
+  const parts: HostParts = {
+    ...base,
+    bootId,
+    runDirectory: runDirectory.value,
+    findings,
+    poolFiles: createPoolFiles(() => parts),
+    routeMode: routeModeOf(options),
+    ...openRoutes({ ...base, bootId, network, ownForwarding, pools, onNetworks }),
+    probeExempt: new Map(),
+    get host() {
+      return parts;
+    },
+    get pools() {
+      return pools();
+    },
+    get tasks() {
+      return tasks;
+    },
+  };
+  const tasks = createTasks(parts);
+  return ok(parts);
+}
+
+function openRunDirectory(
+  { options, log, name, state, shell, durable }: BaseParts,
+  bootId: string,
+  pools: readonly Pool[],
+  scanHost: HostScanner,
+): Result<RunDirectory> {
+  return createRunDirectory({
+    runDir: options.runDir ?? defaultRunDir,
+    files: nodeFiles,
+    notes: state.store,
+    durable,
+    prepare: (block, directory) => durable.prepare(block, directory),
+    restore: (block) => durable.restore(block),
+    member: state.key.member,
+    name,
+    cluster: state.store.identity.network,
+    pools,
+    restMs: effectiveCooldownMs(options),
+    forgetRestMs: shell.state.tuning.forgetRestMs,
+    bootId,
+    collectsLeaks: options.leakCollection !== 'off',
+    onScan: scanHost,
+    onEvent: orderedDispatcher(shell, scanHost),
+    onSuspended: () => {
+      log.warn(
+        {},
+        'this agent was suspended for a long time: allocation is paused until its guardians confirm that it still owns its blocks',
+      );
+      shell.dispatch({ type: 'stoodStill' });
+    },
+    onWriteProblem: (problem) => logRunDirProblem(log, problem),
+  });
+}
+
+/**
+ * Returns a function that passes run directory events to the shell in order. A `withdrawn` event first waits for a scan
+ * of this host's containers, because it returns the block to the reserve.
+ */
+function orderedDispatcher(shell: Shell, scanHost: HostScanner): (event: Input) => void {
+  let lastDispatch: Promise<unknown> = Promise.resolve();
+  return (event) => {
+    const scanDone = event.type === 'withdrawn' ? scanHost(true) : undefined;
+    lastDispatch = Promise.all([lastDispatch, scanDone])
+      .then(() => shell.dispatch(event))
+      .catch(reportBug);
+  };
+}
+
+/** Logs when a problem with the run directory begins or ends. Runtimes see it only as errors of the plugin. */
+function logRunDirProblem(log: Log, problem: string): void {
+  if (problem === '') log.info({}, 'the run directory is writable again');
+  else log.error({}, problem);
+}

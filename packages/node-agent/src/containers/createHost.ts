@@ -1,0 +1,74 @@
+/** The tasks that inspect or change the machine. Only a host loads this file. */
+
+import type { Result } from '@hedgerow/core';
+import { serveDnsNames } from '../dns/service.ts';
+import { memberTasks } from '../member/memberTasks.ts';
+import type { BaseParts } from '../member/runtime/assemble.ts';
+import type { HostParts } from '../member/runtime/parts.ts';
+import type { HostTasks, TaskOrder, Tasks } from '../member/runtime/tasks.ts';
+import { watchHeldAddresses, watchOrphans } from '../migration/watchMigrations.ts';
+import { endRouting } from '../network/agent/routing.ts';
+import { assembleHost } from './assembleHost.ts';
+import { scanAddresses } from './leaks/index.ts';
+import { logAllocations } from './tasks/logAllocations.ts';
+import { createOwnerHints } from './tasks/ownerHints.ts';
+import { keepPreviousAddresses } from './tasks/previousAddresses.ts';
+import { probeHoldDowns } from './tasks/probeHoldDowns.ts';
+import { watchStickyNames } from './tasks/stickyNames.ts';
+import { sweepKilledProbes } from './tasks/sweepProbes.ts';
+import { watchHost } from './tasks/watchHost.ts';
+import { watchKernel } from './tasks/watchKernel.ts';
+import { watchLan } from './tasks/watchLan.ts';
+
+/** Makes a host of the parts that all kinds share. A replica that already runs passes its tasks. */
+export function createHost(
+  base: BaseParts,
+  bootId: string,
+  running?: Tasks,
+): Promise<Result<HostParts>> {
+  return assembleHost(base, bootId, (parts) => {
+    const tasks = running ?? memberTasks(parts);
+    return { ...tasks, ...hostTasks(parts, tasks) };
+  });
+}
+
+function hostTasks(parts: HostParts, { announcer, statusPublisher }: Tasks): HostTasks {
+  const kernel = watchKernel(parts, () => announcer.check());
+  const lan = watchLan(parts, { kernel, telling: statusPublisher });
+  return {
+    kernel,
+    lan,
+    hints: createOwnerHints(parts),
+    names: watchStickyNames(parts),
+    dns: serveDnsNames(parts),
+    host: watchHost(parts, {
+      onScan() {
+        lan.refresh();
+        announcer.check();
+      },
+      onDuplicates: () => statusPublisher.publishSoon(),
+      endRouting: () => endRouting(parts),
+    }),
+    orphans: watchOrphans(parts),
+    scanAddresses,
+    order: () => hostOrder(parts),
+  };
+}
+
+function hostOrder(parts: HostParts): TaskOrder {
+  const { hints, lan, names, dns, host, orphans } = parts.tasks;
+  return {
+    beforeReducer: [logAllocations(parts), keepPreviousAddresses(parts), hints, lan, names],
+    afterReducer: [
+      { start: names.check },
+      // A library member serves no DNS names, so any in its `runDir` are those of the machine's own agent.
+      parts.library ? {} : dns,
+      host,
+      watchHeldAddresses(parts),
+      orphans,
+      probeHoldDowns(parts),
+      sweepKilledProbes(parts),
+    ],
+    lastToStop: [hints, names, host, lan],
+  };
+}

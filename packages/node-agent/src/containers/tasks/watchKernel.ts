@@ -1,0 +1,265 @@
+/**
+ * Holds the addresses that are live on this host without a claim, and releases them when they are gone.
+ *
+ * The agent scans the host at its start, at each leak scan, and before a block opens, returns to the reserve or is
+ * granted. When `check` resolves, plugins and the reducer have the result. An incomplete scan holds what it saw,
+ * releases nothing, and is reported.
+ *
+ * A Docker network without the driver also uses the space of other members. The agent announces those addresses instead.
+ */
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
+import {
+  type Address,
+  contains,
+  formatPrefix,
+  type Prefix,
+  prefixOf,
+} from '@hedgerow/core/address';
+import { blockOf, bookPool, reservedReason } from '@hedgerow/core/internal/book';
+import { holderAt, recordPath } from '@hedgerow/core/internal/claims';
+import { containing } from '@hedgerow/core/internal/estate';
+import type { Pool } from '@hedgerow/core/internal/pool';
+import { type PoolSources, withHostsExcluded } from '../../member/addresses/localPools.ts';
+import { effectiveHeldAddresses } from '../../member/addresses/unavailable.ts';
+import type { HostParts } from '../../member/runtime/parts.ts';
+import { recordCheckFailure } from '../../member/runtime/taskReports.ts';
+import type { HostTasks } from '../../member/runtime/tasks.ts';
+import { intervalTask, serializeRuns } from '../../member/tasks/schedule.ts';
+import { eachInTurns } from '../../support/turns.ts';
+import { type HeldAddress, storeHeldAddresses } from '../findings.ts';
+import { type AddressScan, describeNamespace, scanAddresses } from '../leaks/index.ts';
+import { runLocation } from '../locations.ts';
+import { nodeFiles } from '../rundir/index.ts';
+
+/** The interval between scans of the host while any address is held, or a Docker network lacks the driver. */
+const scanIntervalMs = 3_000;
+/**
+ * How long to wait for running plugin calls to finish. A DEL may remove a claim this long before the interface, and an
+ * ADD may read the pool's file this long before it allocates. Milliseconds.
+ */
+const pluginSettleMs = 100;
+/**
+ * Scans that follow each other closely reuse one reading of the network namespaces, for up to `maxReuseMs`. The
+ * reading also expires if it goes unused for `pauseFactor` times as long as it took.
+ */
+const [pauseFactor, maxReuseMs] = [4, 1_000];
+/** The most addresses to hold. Any process with its own network namespace can give itself any number of them. */
+const maxHeldAddresses = 1_024;
+
+type Dependencies = PoolSources &
+  Pick<
+    HostParts,
+    'findings' | 'poolFiles' | 'state' | 'bootId' | 'failedChecks' | 'log' | 'reports'
+  >;
+
+/** The state of the task that tracks held addresses. */
+interface KernelWatchState {
+  isRunning: boolean;
+  /** Called when `findings.usedByDocker` has changed. */
+  readonly onDockerAddresses: () => void;
+}
+
+/** Creates the task that tracks held addresses. It begins with those that the previous start stored. */
+export function watchKernel(
+  parts: Dependencies,
+  onDockerAddresses: () => void,
+): HostTasks['kernel'] {
+  const watch: KernelWatchState = { isRunning: false, onDockerAddresses };
+  /** The held addresses that an operator released. The task ignores them for as long as they stay live. */
+  let ignored: readonly string[] = [];
+  const cachedRead = withShortCache(scanAddresses);
+  const read: ReadAddresses = async (isFresh) => {
+    const observed = await cachedRead(isFresh);
+    ignored = ignored.filter((each) => observed.addresses.some(({ text }) => text === each));
+    return {
+      ...observed,
+      addresses: observed.addresses.filter(({ text }) => !ignored.includes(text)),
+    };
+  };
+  const scan = serializeRuns(async (isFresh) => {
+    try {
+      if (watch.isRunning && parts.pools.length > 0)
+        await updateHeldAddresses(parts, watch, read, isFresh);
+    } catch (error) {
+      recordCheckFailure(parts, 'containers', String(error));
+    }
+  });
+  const timer = intervalTask(scanIntervalMs, () => needsRegularScans(parts) && scan(true));
+  return {
+    check: (mayReuse = false) => scan(!mayReuse),
+    release(text) {
+      ignored = [...ignored, text];
+      const stillHeld = parts.findings.held.filter((each) => each.text !== text);
+      publishHeldAddresses(parts, stillHeld);
+    },
+    start() {
+      watch.isRunning = true;
+      timer.start();
+    },
+    stop() {
+      watch.isRunning = false;
+      timer.stop();
+    },
+  };
+}
+
+function needsRegularScans(parts: Dependencies): boolean {
+  const { held, usedByDocker } = parts.findings;
+  return held.length > 0 || usedByDocker.length > 0 || driverlessSubnets(parts).length > 0;
+}
+
+/** The subnets of the Docker networks that lie in a pool and lack the driver. A pool under migration has none. */
+function driverlessSubnets({ reports }: Dependencies): readonly Prefix[] {
+  return reports.hostWarnings
+    .filter(({ cause }) => cause === 'docker-network')
+    .map(({ args }) => prefixOf(String(args['network'])));
+}
+
+/** Records the addresses of those networks that lie outside this node's space. Returns true if they have changed. */
+function updateDockerAddresses(parts: Dependencies, { addresses }: AddressScan): boolean {
+  const subnets = driverlessSubnets(parts);
+  const { holdings } = parts.shell.state.register.value.estate;
+  const found = addresses
+    .map(({ address }) => address)
+    .filter((address) => subnets.some((subnet) => contains(subnet, address)))
+    .filter((address) => !holdings.some(({ prefix }) => contains(prefixOf(prefix), address)));
+  if (isDeepStrictEqual(found, parts.findings.usedByDocker)) return false;
+  parts.findings.setUsedByDocker(found);
+  return true;
+}
+
+type ReadAddresses = (isFresh: boolean) => Promise<AddressScan>;
+
+function withShortCache(read: () => Promise<AddressScan>): ReadAddresses {
+  let observed: AddressScan | undefined;
+  let [lastReadMs, lastUsedMs, tookMs] = [0, 0, 0];
+  return async (isFresh) => {
+    const nowMs = performance.now();
+    const isBurst = nowMs - lastUsedMs < pauseFactor * tookMs && nowMs - lastReadMs < maxReuseMs;
+    if (observed === undefined || isFresh || !isBurst) {
+      observed = await read();
+      lastReadMs = performance.now();
+      tookMs = lastReadMs - nowMs;
+    }
+    lastUsedMs = performance.now();
+    return observed;
+  };
+}
+
+async function updateHeldAddresses(
+  parts: Dependencies,
+  watch: KernelWatchState,
+  read: ReadAddresses,
+  isFresh: boolean,
+): Promise<void> {
+  let observed = await read(isFresh);
+  const firstScanResult = await findUnclaimedAddresses(parts, observed);
+  let held: readonly HeldAddress[] | undefined;
+  if (
+    firstScanResult.size !== parts.findings.held.length ||
+    parts.findings.held.some(({ text }) => !firstScanResult.has(text))
+  ) {
+    // Read the namespaces again after a pause. The task holds or releases an address only if both readings agree.
+    await sleep(pluginSettleMs);
+    observed = await read(true);
+    const secondScanResult = await findUnclaimedAddresses(parts, observed);
+    const stillHeld = parts.findings.held.filter(
+      ({ text }) => firstScanResult.has(text) || secondScanResult.has(text),
+    );
+    const known = new Set(stillHeld.map(({ text }) => text));
+    held = [
+      ...stillHeld,
+      ...[...secondScanResult.values()].filter(
+        ({ text }) => firstScanResult.has(text) && !known.has(text),
+      ),
+    ];
+  }
+  if (!watch.isRunning) return;
+  if (updateDockerAddresses(parts, observed)) watch.onDockerAddresses();
+  held ??= parts.findings.held;
+  recordCheckFailure(parts, 'containers', observed.unseen);
+  recordCheckFailure(
+    parts,
+    'too-many',
+    held.length > maxHeldAddresses
+      ? `${held.length}, of which it holds ${maxHeldAddresses}`
+      : undefined,
+  );
+  const hasGrown = publishHeldAddresses(parts, held.slice(0, maxHeldAddresses));
+  while (parts.findings.held.length > 0 && watch.isRunning && !parts.poolFiles.write())
+    await sleep(scanIntervalMs);
+  if (hasGrown) await sleep(pluginSettleMs);
+}
+
+/**
+ * Replaces the held addresses, and tells plugins and the reducer before it stores them. Both also learn of any new
+ * address of the host itself. Returns true if an address is newly held.
+ */
+function publishHeldAddresses(parts: Dependencies, held: readonly HeldAddress[]): boolean {
+  const { log } = parts;
+  const before = parts.findings.held;
+  const [oldAddresses, newAddresses] = [before, held].map(
+    (list) => new Set(list.map(({ text }) => text)),
+  );
+  const added = held.filter(({ text }) => !oldAddresses?.has(text));
+  const released = before.filter(({ text }) => !newAddresses?.has(text));
+  parts.findings.setHeld(held);
+  parts.poolFiles.write();
+  if (added.length + released.length > 0) storeHeldAddresses(parts.state, log, parts.bootId, held);
+  for (const { pool, text, where } of effectiveHeldAddresses(parts.env, added))
+    log.warn(
+      { pool, address: text },
+      `${text} is held: it is live in ${where} without an allocation`,
+    );
+  for (const { pool, text } of effectiveHeldAddresses(parts.env, released))
+    log.info({ pool, address: text }, `${text} is no longer held`);
+  return added.length > 0;
+}
+
+/**
+ * Returns the live addresses in this node's space that have no claim, keyed by address. If some network namespace could
+ * not be inspected, the addresses that are already held count as live.
+ */
+async function findUnclaimedAddresses(
+  parts: Dependencies,
+  { addresses, unseen }: AddressScan,
+): Promise<ReadonlyMap<string, HeldAddress>> {
+  const found = new Map<string, HeldAddress>();
+  const { pools } = parts;
+  let poolsWithoutHosts: readonly Pool[] | undefined;
+  const live = addresses.map((each) => ({ ...each, where: describeNamespace(each) }));
+  await eachInTurns([...(unseen === undefined ? [] : parts.findings.held), ...live], (each) => {
+    const { address, text, where } = each;
+    const at = pools.findIndex(({ prefix }) => contains(prefixOf(prefix), address));
+    const pool = pools[at];
+    if (pool === undefined || !needsHold(parts, pool, address)) return;
+    poolsWithoutHosts ??= withHostsExcluded(parts, pools);
+    // Do not hold gateways, hosts or excluded addresses, because they are never allocated. Do hold an address outside
+    // the pool's ranges, because an operator may widen the ranges at any time.
+    const parsedPool = bookPool(poolsWithoutHosts[at] ?? pool);
+    if (
+      (reservedReason(parsedPool, blockOf(parsedPool, address), address) ?? 'outside-range') ===
+      'outside-range'
+    )
+      found.set(text, { pool: pool.name, address, text, where });
+  });
+  return found;
+}
+
+function needsHold(parts: Dependencies, pool: Pool, address: Address): boolean {
+  const block = blockOf(bookPool(pool), address);
+  const holding = containing(parts.shell.state.register.value.estate.holdings, pool.name, block);
+  // An address in a handover needs no hold, because its VM is meant to run on both nodes.
+  if (holding === undefined || holding.promisedTo !== undefined) return false;
+  // If a block is in the reserve and marked as lost, hold its live addresses even if they have claims. An earlier
+  // member on this machine left those claims, and they would not prevent a grant of the block.
+  const { phase } = parts.shell.state.blocks.get(`${pool.name} ${formatPrefix(block)}`) ?? {};
+  if (holding.use === 'reserve' && phase === 'lost') return true;
+  const place = runLocation(parts);
+  const holder = holderAt(nodeFiles, place, { pool: pool.name, block, address });
+  if (holder === undefined) return true;
+  // Hold the address if the claim's record file is missing, because the next sweep releases such an allocation.
+  return typeof nodeFiles.lstat(recordPath(place, holder.attachment, holder.claim)) === 'string';
+}

@@ -1,0 +1,37 @@
+/** Keeps values and updates out of the name log until every member can read them. An older replica would drop a value. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { nameValueLevel } from '@hedgerow/core/internal/membership';
+import { checkFeatureLevel } from '../../member/admission/levels.ts';
+import type { Parts } from '../../member/runtime/parts.ts';
+import type { WaitOptions } from './nameLog.ts';
+
+type Dependencies = Pick<Parts, 'env' | 'shell' | 'sharedNames'>;
+
+/** How long a call waits for a member that has just joined or restarted to announce its feature level. */
+const announcementTimeoutMs = 5_000;
+const pollMs = 50;
+
+/** Refuses while a member may be unable to read values. Codes: `too-old`, `version-unknown`. */
+export function checkValueSupport(parts: Dependencies): Result<void> {
+  if (parts.sharedNames.table.revision > 0) return ok(undefined);
+  return checkFeatureLevel(
+    parts,
+    nameValueLevel,
+    'A value, an update or a conditional release of a name',
+  );
+}
+
+/** Like `checkValueSupport`, but first waits briefly for missing announcements. Further code: `aborted`. */
+export async function awaitValueSupport(
+  parts: Dependencies,
+  { waitMs = announcementTimeoutMs, signal }: WaitOptions,
+): Promise<Result<void>> {
+  const untilMs = parts.env.nowMs + Math.min(waitMs, announcementTimeoutMs);
+  while (!signal?.aborted) {
+    const checked = checkValueSupport(parts);
+    if (checked.ok || parts.env.nowMs >= untilMs) return checked;
+    await sleep(pollMs);
+  }
+  return refuse('aborted', 'The caller stopped waiting; nothing was changed.');
+}

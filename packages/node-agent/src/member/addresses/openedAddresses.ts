@@ -1,0 +1,52 @@
+/** Refuses a change of a pool that would let it allocate an address which a container of another allocator has. */
+import { must, ok, type Result, refuse } from '@hedgerow/core';
+import { contains, type Prefix, parseAddress, prefixOf } from '@hedgerow/core/address';
+import { bookPool, withheldSpans } from '@hedgerow/core/internal/book';
+import { subtractPrefixes } from '@hedgerow/core/internal/fence';
+import type { Pool } from '@hedgerow/core/internal/pool';
+import { prefixesOf } from '@hedgerow/core/internal/spans';
+import type { PoolPlan } from '../../contract/pools.ts';
+import { formatList, nameOrId } from '../../support/text.ts';
+import { isAllocatable } from '../machine/poolAddresses.ts';
+import type { QueryParts } from './addressQueries.ts';
+import { findLiveAddresses } from './liveAddresses.ts';
+import { isInMigration } from './unavailable.ts';
+
+const maxListed = 8;
+
+/** Asks the hosts that this member reaches, if the change ends an exclusion, widens a range or enables the pool. Code: `live-addresses`. */
+export async function checkOpenedUnused(
+  parts: QueryParts,
+  { change }: PoolPlan,
+): Promise<Result<unknown>> {
+  const { pools } = parts.env.replica;
+  const before = pools.current.get(change.pool);
+  if (before === undefined || before.durable) return ok(undefined);
+  const after = pools.preview(before, change.properties);
+  const opened = subtractPrefixes(withheldPrefixes(before), withheldPrefixes(after));
+  if (opened.length === 0) return ok(undefined);
+  const report = await findLiveAddresses(parts, [after.prefix]);
+  if (!report.ok) return report;
+  const fence = parts.shell.state.fences.get(after.name);
+  const used = report.value.addresses.filter((each) => {
+    const address = must(parseAddress(each.address));
+    const isOpened = opened.some((prefix) => contains(prefix, address));
+    return isOpened && isAllocatable(after, address) && !isInMigration(fence, address);
+  });
+  const [first] = used;
+  if (first === undefined) return ok(undefined);
+  const texts = used.map(
+    ({ address, namespace, node }) => `${address} (${namespace} on ${nameOrId(node)})`,
+  );
+  return refuse(
+    'live-addresses',
+    `Containers already have addresses that pool ${after.name} (${after.prefix}) would allocate again: ${formatList(texts, maxListed)}. Stop these containers, or first exclude their addresses, as with exclude+=${first.address}, and keep them excluded. Nothing was changed.`,
+  );
+}
+
+/** The addresses that the pool does not allocate automatically. */
+function withheldPrefixes(pool: Pool): readonly Prefix[] {
+  if (pool.disabled) return [prefixOf(pool.prefix)];
+  const layout = bookPool(pool);
+  return [...(layout.excluded ?? []), ...withheldSpans(layout).flatMap(prefixesOf)];
+}

@@ -1,0 +1,79 @@
+/** The tasks of every kind of agent, and the order in which all tasks start and stop. */
+
+import { createDurableTask } from '../containers/durable/task.ts';
+import { markRunDir } from '../containers/tasks/markRunDir.ts';
+import { compareArchives } from '../ipam/names/compareArchives.ts';
+import { replicateNames } from '../ipam/names/replicate.ts';
+import { watchDuplicates } from './addresses/watchDuplicates.ts';
+import type { Parts } from './runtime/parts.ts';
+import type { Task, Tasks } from './runtime/tasks.ts';
+import { announceAddresses } from './tasks/announcing.ts';
+import { maintainContacts } from './tasks/contacts.ts';
+import { watchClonesAndCopies } from './tasks/copies.ts';
+import { createDrainTask } from './tasks/draining.ts';
+import { runEffects } from './tasks/effects.ts';
+import { watchIsolation, watchUnreachable } from './tasks/forgetAfter.ts';
+import { releaseFormerMemberPins } from './tasks/formerPins.ts';
+import { watchMixedKinds } from './tasks/mixedKinds.ts';
+import { answerRequests, resendKeys } from './tasks/peerMessages.ts';
+import { reserveDiskSpace } from './tasks/reserveDiskSpace.ts';
+import { createStatusPublisher } from './tasks/statusPublisher.ts';
+import { watchSlowness } from './tasks/watchSlowness.ts';
+
+/** Creates the tasks that other code reads or calls. */
+export function memberTasks(parts: Parts): Tasks {
+  const baseTasks = {
+    announcer: announceAddresses(parts),
+    statusPublisher: createStatusPublisher(parts),
+    copies: watchClonesAndCopies(parts),
+    draining: createDrainTask(parts),
+    durable: createDurableTask(parts),
+  };
+  return {
+    ...baseTasks,
+    requests: answerRequests(parts, baseTasks),
+    effects: runEffects(parts, baseTasks),
+    contacts: maintainContacts(parts),
+    duplicates: watchDuplicates(parts, baseTasks),
+  };
+}
+
+/** Starts every task but `kernel`, which runs for as long as the shell. Returns the function that stops them. */
+export function startTasks(parts: Parts, startReducer: () => void): () => void {
+  const { tasks } = parts;
+  const {
+    beforeReducer = [],
+    afterReducer = [],
+    lastToStop = [],
+  } = parts.host?.tasks.order() ?? {};
+  const startOrder: readonly Task[] = [
+    ...beforeReducer,
+    tasks.statusPublisher,
+    tasks.requests,
+    tasks.durable,
+    replicateNames(parts, tasks),
+    tasks.effects,
+    { start: startReducer },
+    ...afterReducer,
+    tasks.contacts,
+    tasks.copies,
+    tasks.draining,
+    tasks.announcer,
+    tasks.duplicates,
+    watchUnreachable(parts),
+    watchIsolation(parts),
+    releaseFormerMemberPins(parts),
+    resendKeys(parts),
+    reserveDiskSpace(parts),
+    compareArchives(parts),
+    watchSlowness(parts),
+    watchMixedKinds(parts),
+    markRunDir(parts),
+  ];
+  for (const task of startOrder) task.start?.();
+  const last = [tasks.statusPublisher, ...lastToStop];
+  return () => {
+    for (const task of [...startOrder.filter((each) => !last.includes(each)), ...last])
+      task.stop?.();
+  };
+}

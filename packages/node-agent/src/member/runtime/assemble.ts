@@ -1,0 +1,174 @@
+/** Builds the parts of an agent and connects them: inputs go into the shell, effects come out. */
+
+import { EventEmitter } from 'node:events';
+import { ok, type Result } from '@hedgerow/core';
+import { createNode, type Env, hasSelfDeparted } from '@hedgerow/core/internal/cluster';
+import type { Replica } from '@hedgerow/core/internal/replica';
+import { runLocation } from '../../containers/locations.ts';
+import { DurableAddresses } from '../../containers/rundir/durable.ts';
+import { nodeFiles } from '../../containers/rundir/nodeFiles.ts';
+import type { AgentEvents, AgentOptions } from '../../contract/agent.ts';
+import { type Log, silentLog } from '../../contract/log.ts';
+import { SharedNames } from '../../ipam/names/nameLog.ts';
+import { GuestTracker } from '../admission/access.ts';
+import { createMemberPoll, PreSharedKeys } from '../admission/preSharedKeys.ts';
+import { signerOf, verify } from '../identity/keys/index.ts';
+import { Journal } from '../journal/journal.ts';
+import { nodeName } from '../machine/announcement.ts';
+import {
+  importedNameNoteKey,
+  type OpenedState,
+  repeatedRecoveryFlags,
+  wasCopied,
+} from '../store/index.ts';
+import { VerifiedVoteCache } from './checkedVotes.ts';
+import { loadNamedRanges } from './namedRanges.ts';
+import { openTransport } from './network.ts';
+import type { MemberParts, Parts, PortSharing, StoredNode } from './parts.ts';
+import { type Signatures, withRecentSignatures } from './recentSignatures.ts';
+import { Shell } from './shell.ts';
+import { createDeferredStore, openReplicatedSet, storedGenesis } from './storedSet.ts';
+import { emptyReports } from './taskReports.ts';
+
+/** The parts of any kind of agent that do not depend on its kind. */
+export type BaseParts = Omit<MemberParts, 'pools' | 'tasks'>;
+
+/** Builds the parts that all kinds share. Nothing runs yet, and `parts` is called only later. */
+export async function assembleBase(
+  node: StoredNode,
+  polls: PortSharing['polls'],
+  parts: () => Parts,
+): Promise<Result<BaseParts>> {
+  const { log, env, shell } = node;
+  const sharedNames = await SharedNames.open(node);
+  if (!sharedNames.ok) return sharedNames;
+  const preSharedKeys = PreSharedKeys.open(node);
+  if (!preSharedKeys.ok) return preSharedKeys;
+  const accessControl = {
+    guests: new GuestTracker(env, shell.state),
+    preSharedKeys: preSharedKeys.value,
+  };
+  const transport = await openTransport({ ...node, ...accessControl, polls }, parts);
+  return ok({
+    ...node,
+    ...accessControl,
+    transport,
+    durable: createDurableAddresses(node, parts),
+    sharedNames: sharedNames.value,
+    pollMembers: createMemberPoll(transport, env.replica),
+    ...openJournal(log),
+    startedMs: performance.now(),
+    departures: { forgets: new Map(), leaveState: 'no' },
+    failedChecks: new Map(),
+    reports: emptyReports(),
+  });
+}
+
+/** Loads the replicated set and the register, and creates the reducer. */
+export function openNode(
+  options: AgentOptions,
+  state: OpenedState,
+  library: StoredNode['library'],
+): Result<StoredNode> {
+  const { store, key } = state;
+  const [log, name] = [options.log ?? silentLog, nodeName(options.name || importedName(state))];
+  const genesis = storedGenesis(store.identity.genesis, store.identity.network);
+  const signatures = withRecentSignatures({ signer: signerOf(key), verify });
+  const voteCache = new VerifiedVoteCache(signatures.verify, store, log);
+  const set = openReplicatedSet({ store, ...signatures }, genesis, voteCache, log);
+  if (!set.ok) return set;
+  const { replica, ...stored } = set.value;
+  const env = createEnv(signatures, replica);
+  const register = store.loadRegister();
+  if (!register.ok) return register;
+  const confirmationNeeded = needsConfirmation(options, state);
+  if (!confirmationNeeded.ok) return confirmationNeeded;
+  const loadedState = { genesis, register: register.value };
+  const [pools, { tuning = {}, zone = '' }] = [replica.pools.current, options];
+  const namedRanges = loadNamedRanges({ options, state }, [...pools.values()]);
+  if (!namedRanges.ok) return namedRanges;
+  const node = createNode({
+    ...loadedState,
+    member: key.member,
+    pools,
+    store: store.storeId,
+    tuning,
+    zone,
+    namedRanges: library === undefined ? namedRanges.value : undefined,
+  });
+  const shell = new Shell(node, env);
+  const deferredStore = createDeferredStore(store, log, stored.evictUpdate);
+  return ok({
+    ...loadedState,
+    ...stored,
+    options,
+    log,
+    name,
+    state,
+    env,
+    shell,
+    deferredStore,
+    votes: voteCache,
+    isCopied: confirmationNeeded.value,
+    library,
+  });
+}
+
+/** True if the state directory is a copy, and no newly set `alone` confirms it. */
+function needsConfirmation(options: AgentOptions, { store }: OpenedState): Result<boolean> {
+  const repeatedOptions = repeatedRecoveryFlags(store, options);
+  if (!repeatedOptions.ok) return repeatedOptions;
+  if (options.alone && !repeatedOptions.value.includes('alone')) return ok(false);
+  return wasCopied(options.stateDir, store);
+}
+
+/** Returns the name that this node had in release 0.1.0, if `hedgerow import 623671a` converted it. */
+function importedName({ store }: OpenedState): string | undefined {
+  const note = store.note(importedNameNoteKey);
+  return note.ok ? note.value : undefined;
+}
+
+/** Creates the journal. Each of its entries is also logged, and emitted as an event. */
+function openJournal(log: Log): Pick<Parts, 'events' | 'journal'> {
+  const events = new EventEmitter<AgentEvents>();
+  const journal = new Journal((entry) => {
+    const { number, time, level, message, ...fields } = entry;
+    log[level](fields, message);
+    events.emit('entry', entry);
+  });
+  return { events, journal };
+}
+
+function createDurableAddresses(node: StoredNode, parts: () => Parts): DurableAddresses {
+  const { state, shell, env } = node;
+  return new DurableAddresses({
+    get runDir() {
+      const { host } = parts();
+      return host && { files: nodeFiles, place: runLocation(host) };
+    },
+    notes: state.store,
+    state: shell.state,
+    dispatch: (input) => shell.dispatch(input),
+    onLost: (message) =>
+      parts().journal.write({ level: 'error', code: 'alarm', cause: 'durable-lost', message }),
+    onDuplicate: (message) =>
+      parts().journal.write({ level: 'warn', code: 'alarm', cause: 'durable-duplicate', message }),
+    nowMs: () => performance.now(),
+    log: (fields, message) => node.log.info(fields, message),
+    hasEnded: () => hasSelfDeparted(shell.state, env),
+  });
+}
+
+function createEnv(signatures: Signatures, replica: Replica): Env {
+  return {
+    get nowMs() {
+      return performance.now();
+    },
+    get wallMs() {
+      return Date.now();
+    },
+    random: Math.random,
+    ...signatures,
+    replica,
+  };
+}

@@ -1,0 +1,79 @@
+/** What background tasks contribute to the status. Each field has one task that writes it. */
+
+import type { Result } from '@hedgerow/core';
+import type { Alarm, Waiting } from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
+import {
+  type Condition,
+  type WaitingArguments,
+  waiting,
+} from '@hedgerow/core/internal/diagnostics';
+import type { NameBinding } from '@hedgerow/core/internal/nameLog';
+import type { Log } from '../../contract/log.ts';
+import type { PeerStatus } from '../../contract/status.ts';
+import type { MemberKind } from '../transport/index.ts';
+
+/** What a member has said about its kind. */
+export interface KnownKind {
+  readonly kind: MemberKind;
+  /** False for a host of release 0.7.0, and for a replica of `openIpam` that serves containers. */
+  readonly keepsRanges: boolean;
+}
+
+/** The latest result of each task. */
+export interface TaskReports {
+  /** Conflicts between the pools and this host. */
+  hostWarnings: readonly Condition[];
+  /** The alarms for containers that have the address of a member's host. */
+  duplicates: readonly Alarm[];
+  /** The alarms for addresses that are allocated here and on another node. */
+  allocatedTwice?: readonly Alarm[];
+  /** The warnings about removed hosts whose containers still have addresses. */
+  forgottenHosts?: readonly Condition[];
+  registerWrites: number;
+  /** Returns the live members that the latest token or the roster names, and that this node does not know. */
+  unknownMembers?: () => readonly MemberId[];
+  /** The names that this replica had as a former member, and that the cluster lacks. `dismiss` deletes them. */
+  archived?: { readonly names: readonly NameBinding[]; dismiss(): Result<void> };
+  /** The warnings that explain why some containers have no DNS name. */
+  dnsWarnings?: readonly Condition[];
+  /** Why this node cannot see whether the addresses that a migration holds are still in use. */
+  migrationProblem?: string | undefined;
+  /** The alarm for votes that this node cannot store, while it stands. */
+  failedVotes?: readonly Alarm[];
+  /** The warning about a copied state directory, if there is one. */
+  copyWarnings?: readonly Condition[];
+  /** The kinds of the members that this node has asked since its start. */
+  kinds?: ReadonlyMap<MemberId, KnownKind>;
+  /** The warning that the `list()` of peers omits hosts. */
+  mixedKinds?: Condition | undefined;
+  /** Why `forgetAfterMs` has no effect at present. */
+  forgetPaused?: Condition | undefined;
+  /** Returns the time until `forgetAfterMs` lets this node forget the peer, or undefined if no countdown is running. */
+  forgetInMs?: (peer: PeerStatus) => number | undefined;
+  /** With `forgetAfterMs`: how long this node may allocate if it gets no further quorum. Undefined if there is no limit. */
+  allocationLeftMs?: () => number | undefined;
+}
+
+/** The reports before any task has run. */
+export function emptyReports(): TaskReports {
+  return { hostWarnings: [], duplicates: [], registerWrites: 0 };
+}
+
+/**
+ * Records why a safety check could not run. An undefined `detail` means that the check ran, and clears the failure.
+ * `status` shows the failure while it lasts, and the agent logs its beginning and its end.
+ */
+export function recordCheckFailure(
+  { failedChecks, log }: { readonly failedChecks: Map<string, Waiting>; readonly log: Log },
+  check: keyof WaitingArguments['blind'],
+  detail: string | undefined,
+): void {
+  if (detail === undefined) {
+    if (failedChecks.delete(check)) log.info({ check }, 'the safety check runs again');
+    return;
+  }
+  const entry = waiting('blind', check, { detail });
+  if (!failedChecks.has(check)) log.warn({ check }, entry.message);
+  failedChecks.set(check, entry);
+}

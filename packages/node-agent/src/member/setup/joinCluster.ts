@@ -1,0 +1,176 @@
+/** Joins an existing cluster through a sponsor. */
+import { existsSync } from 'node:fs';
+import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
+import { decodeGenesis, highestLevel, provesAdmission } from '@hedgerow/core/internal/membership';
+import { checkAbsolute } from '../../support/absolute.ts';
+import { rmdirDurably } from '../../support/disk.ts';
+import {
+  checkStrictOptions,
+  type OptionSchemas,
+  optional,
+  required,
+} from '../../support/options.ts';
+import { type AgentKey, keyFromSeed, signerOf, verify } from '../identity/keys/index.ts';
+import {
+  type DecodedToken,
+  decodeToken,
+  readMemberEntry,
+  signBearerProof,
+  timeText,
+  wrongBearerText,
+} from '../identity/token/index.ts';
+import { checkCanListInterfaces } from '../machine/host.ts';
+import {
+  checkStateDirUnused,
+  deletePreparedKey,
+  hasPreparedKey,
+  keyForNewMember,
+  prepareKey,
+} from '../store/index.ts';
+import type { JoinQuestion } from '../transport/index.ts';
+import type { Reader } from '../wording/advice.ts';
+import { type Born, createMember } from './createMember.ts';
+import { resolveStagedCluster } from './initCluster.ts';
+
+/** Options of `joinCluster`. */
+export interface JoinOptions {
+  /** The absolute path of the state directory. */
+  readonly stateDir: string;
+  /** A token from `Agent.createToken` or `hedgerow token create`. */
+  readonly token: string;
+  /** Wall clock; for tests. */
+  readonly nowMs?: number;
+  /** Cancels the join with code `aborted`. A sponsor may already have admitted this node; a retry then joins as the same member. */
+  readonly signal?: AbortSignal;
+}
+
+const optionSchemas: OptionSchemas<JoinOptions> = {
+  stateDir: required.string,
+  token: required.string,
+  nowMs: optional.number,
+  signal: optional.signal,
+};
+
+/** A request for the authority key. @internal */
+export interface KeyRequest {
+  readonly voucher: Uint8Array;
+  /** Stores the key. It runs before the member's state exists, so a crash leaves no member without the key. */
+  store(key: AgentKey): Result<void>;
+}
+
+/** How the node will run. @internal */
+export interface JoiningNode extends Reader {
+  readonly peers?: readonly string[] | undefined;
+  /** See `JoinQuestion`. */
+  readonly needsEncryption?: boolean;
+}
+
+/** Joins the cluster that issued the token. A refusal changes nothing. */
+export function joinCluster(options: JoinOptions): Promise<Result<Born>> {
+  return joinWithKeyRequest(options, undefined);
+}
+
+/** Like `joinCluster`, but can also request the authority key from the sponsor, and dial `peers` too. @internal */
+export async function joinWithKeyRequest(
+  options: JoinOptions,
+  request: KeyRequest | undefined,
+  { peers = [], library, needsEncryption = false }: JoiningNode = {},
+): Promise<Result<Born>> {
+  const checked = checkJoin(options);
+  if (!checked.ok) return checked;
+  const { stateDir, nowMs = Date.now(), signal } = options;
+  // Import the transport on demand, so that a program that never connects to members does not load it.
+  const { requestJoin } = await import('../transport/index.ts');
+  const stateDirCheck = checkStateDirUnused(stateDir);
+  if (!stateDirCheck.ok) return stateDirCheck;
+  const token = decodeToken(options.token);
+  if (!token.ok) return token;
+  const foundedMember = resolveStagedCluster(stateDir, token.value.invitation.network);
+  if (!foundedMember.ok) return foundedMember;
+  if (foundedMember.value !== undefined) return ok(foundedMember.value);
+  const key = keyForNewMember(stateDir);
+  if (!key.ok) return key;
+  const { member } = key.value;
+  const { invitation, dial, psk } = token.value;
+  if (invitation.member !== undefined && invitation.member !== member) {
+    return refuse('token-member', `${wrongBearerText(invitation, member)}. Nothing was changed.`);
+  }
+  const cleanUp = prepareCleanup(stateDir);
+  const joinReply = await requestJoin({
+    dial: [...new Set([...dial, ...peers])],
+    psk,
+    library,
+    key: key.value,
+    question: {
+      ...buildJoinQuestion(token.value, member),
+      level: highestLevel,
+      kind: library ?? 'host',
+      needsEncryption,
+      ...(request && { voucher: request.voucher }),
+    },
+    ...(signal === undefined ? {} : { signal }),
+    // Store this node's key before asking to join, so that a retry after a crash has the same key. The sponsor counts
+    // each new key as another use of the token.
+    beforeRequest: () => {
+      const keySaved = prepareKey(stateDir, key.value);
+      return keySaved.ok ? ok(undefined) : keySaved;
+    },
+  });
+  if (!joinReply.ok) {
+    if (!joinReply.error.isUnheard) cleanUp();
+    return { ok: false, error: withExpiryHint(joinReply.error, invitation.expiresAtMs, nowMs) };
+  }
+  const genesis = decodeGenesis(joinReply.value.genesis);
+  if (!genesis.ok) return genesis;
+  const proof = joinReply.value.proof.flatMap((bytes) => readMemberEntry(bytes, verify) ?? []);
+  if (!provesAdmission(genesis.value, member, proof)) {
+    return refuse(
+      'not-admitted',
+      'The host that answered may not admit others, so the cluster would reject this host. Nothing ' +
+        'was changed; create a new token on a founder or a sponsor.',
+    );
+  }
+  const { authority } = joinReply.value;
+  const stored = authority && request?.store(keyFromSeed(authority));
+  if (stored?.ok === false) return stored;
+  return createMember(stateDir, key.value, { genesis: genesis.value, psk, dial, proof });
+}
+
+function checkJoin(options: JoinOptions): Result<unknown> {
+  const checked = checkStrictOptions(options, optionSchemas);
+  if (!checked.ok) return checked;
+  const pathCheck = checkAbsolute('stateDir', options.stateDir);
+  return pathCheck.ok ? checkCanListInterfaces() : pathCheck;
+}
+
+function buildJoinQuestion(
+  { invitation: { network }, signed: invitation, bearer }: DecodedToken,
+  member: MemberId,
+): JoinQuestion {
+  if (bearer === undefined) return { network, invitation };
+  return { network, invitation, proof: signBearerProof(signerOf(keyFromSeed(bearer)), member) };
+}
+
+/**
+ * Returns a function that cleans up after a failed join. That function removes the prepared key and the state
+ * directory, except where they existed before this call.
+ */
+function prepareCleanup(stateDir: string): () => void {
+  const [dirExisted, hadKey] = [existsSync(stateDir), hasPreparedKey(stateDir)];
+  return () => {
+    if (!hadKey) deletePreparedKey(stateDir);
+    if (!dirExisted && existsSync(stateDir)) rmdirDurably(stateDir);
+  };
+}
+
+/** If no sponsor answered and the token looks expired, says so. It is a hint, because only a sponsor's clock counts. */
+function withExpiryHint(
+  { code, message, isUnheard }: Refusal & { readonly isUnheard: boolean },
+  expiresAtMs: number,
+  nowMs: number,
+): Refusal {
+  if (!isUnheard || nowMs <= expiresAtMs) return { code, message };
+  const hint = `By the clock of this host the token expired at ${timeText(expiresAtMs)}: its addresses may be outdated too.`;
+  return { code, message: `${message} ${hint}` };
+}

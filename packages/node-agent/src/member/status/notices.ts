@@ -1,0 +1,69 @@
+/** Collects the warnings and the advice of the status. */
+
+import type { Waiting } from '@hedgerow/core/internal/cluster';
+import { type Condition, libraryWarning, warning } from '@hedgerow/core/internal/diagnostics';
+import { ignoredRangeWarnings } from '../../containers/status/hostRanges.ts';
+import type { Status } from '../../contract/status.ts';
+import { kindOfSteps } from '../runtime/audience.ts';
+import type { Parts } from '../runtime/parts.ts';
+import { isDiskFull } from '../store/index.ts';
+import { slowWarnings } from './slowness.ts';
+import { unlistedRangeWarnings } from './unlistedRanges.ts';
+import { lostStateWarnings, membershipWarnings, unconfirmedPeerWarnings } from './warnings.ts';
+import { noPoolForZoneWarnings } from './zones.ts';
+
+type Dependencies = Pick<
+  Parts,
+  'env' | 'host' | 'library' | 'options' | 'pools' | 'reports' | 'shell'
+>;
+
+/**
+ * Builds the warnings and advice of the status. Those about membership are included only if `isFullStatus` is true, because
+ * computing them reads all members.
+ */
+export function noticeFields(
+  parts: Dependencies,
+  isFullStatus: boolean,
+  waiting: readonly Waiting[],
+): Pick<Status, 'notices'> {
+  const kind = kindOfSteps(parts);
+  const notices = [
+    ...(parts.reports.forgottenHosts ?? []),
+    ...(parts.host ? parts.reports.hostWarnings : lostStateWarnings(parts)),
+    ...(parts.reports.dnsWarnings ?? []),
+    ...rewordRemedies(parts, parts.reports.copyWarnings ?? []),
+    ...(parts.host?.findings.foreign.warnings ?? []),
+    ...noPoolForZoneWarnings(parts),
+    ...ignoredRangeWarnings(parts),
+    ...(parts.reports.mixedKinds ? [parts.reports.mixedKinds] : []),
+    ...(isFullStatus ? unlistedRangeWarnings(parts) : []),
+    ...(isFullStatus ? unconfirmedPeerWarnings(parts, waiting) : []),
+    ...(isFullStatus ? slowWarnings(parts.options.stateDir) : []),
+    ...(isFullStatus
+      ? [...diskFullWarnings(parts), ...forgetPausedWarnings(parts), ...membershipWarnings(parts)]
+      : []),
+  ].map((each) => (kind ? libraryWarning(kind, each) : each));
+  return notices.length > 0 ? { notices } : {};
+}
+
+function diskFullWarnings({ options: { stateDir } }: Dependencies): readonly Condition[] {
+  return isDiskFull(stateDir) ? [warning('disk-full', 'state', { path: stateDir })] : [];
+}
+
+/** Spells the options in remedies as the user knows them. */
+function rewordRemedies(
+  { options }: Dependencies,
+  warnings: readonly Condition[],
+): readonly Condition[] {
+  return warnings.map(({ remedy = '', ...each }) => ({
+    ...each,
+    remedy: options.reword?.(remedy) ?? remedy,
+  }));
+}
+
+/** Returns the warning that `forgetAfterMs` is paused, if it is. `reword` spells the option as the user knows it. */
+function forgetPausedWarnings({ reports, options }: Dependencies): readonly Condition[] {
+  const paused = reports.forgetPaused;
+  if (paused === undefined) return [];
+  return [{ ...paused, message: options.reword?.(paused.message) ?? paused.message }];
+}

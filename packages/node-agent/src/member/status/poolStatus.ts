@@ -1,0 +1,75 @@
+/** One pool in a node's status. */
+
+import { prefixOf, sizeNumber, subtract } from '@hedgerow/core/address';
+import {
+  formerOwnersOfHoldDowns,
+  freeOf,
+  holdDownLeftMs,
+  isHoldDownExtended,
+  shownHoldings,
+} from '@hedgerow/core/internal/cluster';
+import { durableAddressCount } from '@hedgerow/core/internal/estate';
+import type { Pool } from '@hedgerow/core/internal/pool';
+import type { PoolStatus } from '../../contract/status.ts';
+import { withRangeUsage } from '../../ranges/views.ts';
+import { cappedCount } from '../../support/text.ts';
+import { isBlockClosed, type PoolSources, unavailableOnNode } from '../addresses/localPools.ts';
+import type { Parts } from '../runtime/parts.ts';
+import { reportedSize } from './mapReport.ts';
+import { isTooSmallForOffline, releasePinsCommand } from './offline.ts';
+
+/** This node's part of a pool. */
+export function poolStatus(sources: PoolSources & Pick<Parts, 'ranges'>, pool: Pool): PoolStatus {
+  const { shell, env } = sources;
+  const { name, prefix, blockLength } = pool;
+  const { blocks } = shell.state;
+  // Do not subtract closed blocks from the free space. Otherwise a quarantined node would show no reserve, and its pool
+  // would look full.
+  const excluded = unavailableOnNode(sources, pool)
+    .filter(({ cause }) => cause !== 'closed')
+    .map(({ prefix }) => prefix);
+  const holdings = shownHoldings(shell.state, env.nowMs)
+    .filter((holding) => holding.pool === name)
+    .map(({ prefix, version, use }) => {
+      const { used = 0, usable, phase } = blocks.get(`${name} ${prefix}`) ?? {};
+      const size = reportedSize(prefix);
+      // Omit the count of usable addresses for the reserve, and where it is not known yet. It is unknown for a block
+      // that the agent found in the run directory and has not reopened.
+      const usableField =
+        use === 'reserve' || !(usable || phase === 'open') ? {} : { usable: usable ?? 0 };
+      const isClosed = isBlockClosed(shell.state, { pool: name, prefix });
+      return {
+        prefix,
+        version,
+        use,
+        used,
+        size,
+        ...usableField,
+        ...(isClosed ? { closed: true } : {}),
+      };
+    });
+  const committed = cappedCount(freeOf(shell.state, name).committed);
+  const reserve = holdings
+    .filter(({ use }) => use === 'reserve')
+    .flatMap(({ prefix }) => subtract(prefixOf(prefix), excluded))
+    .reduce((sum, part) => Math.min(sum + sizeNumber(part), Number.MAX_SAFE_INTEGER), 0);
+  const holdDownMs = holdDownLeftMs(shell.state, name, env.nowMs);
+  const holdDownCommands = formerOwnersOfHoldDowns(shell.state, env, name).map((member) =>
+    releasePinsCommand(sources, member),
+  );
+  const { estate } = shell.state.register.value;
+  const durable = durableAddressCount({
+    ...estate,
+    holdings: estate.holdings.filter((each) => each.pool === name),
+  });
+  const status: PoolStatus = {
+    ...{ name, prefix, blockLength, holdings, free: { committed, reserve } },
+    ...(durable > 0 && { durableAddresses: durable }),
+    ...(isTooSmallForOffline(shell.state, pool) && { isTooSmallForOffline: true }),
+    ...(pool.disabled === true ? { disabled: true } : {}),
+    ...(holdDownMs === undefined ? {} : { holdDownLeftMs: holdDownMs }),
+    ...(holdDownCommands.length > 0 && { holdDownCommands }),
+    ...(isHoldDownExtended(shell.state, name) ? { holdDownExtended: true } : {}),
+  };
+  return sources.ranges ? withRangeUsage(sources.ranges, pool, status) : status;
+}

@@ -1,0 +1,328 @@
+/** The status, read from the parts of a running agent. Changes nothing. */
+
+import {
+  alarmsOf,
+  guardiansOf,
+  knownDurableCount,
+  phaseOf,
+  turnedAway,
+  type Waiting,
+  waitingForHoldDowns,
+  waitingOf,
+} from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
+import {
+  adviceFor,
+  adviceForUp,
+  libraryWording,
+  shellSafeName,
+  type WaitingArguments,
+  waiting,
+} from '@hedgerow/core/internal/diagnostics';
+import { isNeverHost } from '../../containers/bootId.ts';
+import { duplicateAlarms } from '../../containers/status/duplicates.ts';
+import { withBridgeName } from '../../containers/status/hostRanges.ts';
+import type {
+  Counts,
+  GuardianStatus,
+  PeerStatus,
+  Status,
+  StatusAdvice,
+} from '../../contract/status.ts';
+import { alarmsForNames, stateWithNameLog, waitingForNames } from '../../ipam/names/status.ts';
+import { migrationsInForce } from '../../migration/status.ts';
+import { forwardingProblems } from '../../network/forwarding.ts';
+import type { RouteProblem } from '../../network/index.ts';
+import { shortId } from '../../support/text.ts';
+import { version } from '../../support/version.ts';
+import { effectiveHeldAddresses } from '../addresses/unavailable.ts';
+import { isSetUpByUp, kindOfSteps } from '../runtime/audience.ts';
+import { listenAddresses } from '../runtime/network.ts';
+import { otherClusterAlarms } from '../runtime/otherClusters.ts';
+import type { HostParts, Parts } from '../runtime/parts.ts';
+import { blockPools, rangePools } from '../runtime/poolKinds.ts';
+import { drainStatus } from './drains.ts';
+import { noticeFields } from './notices.ts';
+import { isDepartedWithPins, offlineStatus, pinStatus, waitingForOffline } from './offline.ts';
+import { isUnconnectedByDesign, msSinceContact, namedMember } from './peers.ts';
+import { poolStatus } from './poolStatus.ts';
+import { commandLineName, removalAdvice } from './recovery.ts';
+import { emptyIfClone, markAsConnecting, summarizeSimilar, waitingForDials } from './waiting.ts';
+import { outsideZoneField } from './zones.ts';
+
+/** The parts that the status is read from. */
+export type StatusSources = Pick<
+  Parts,
+  | 'failedChecks'
+  | 'env'
+  | 'host'
+  | 'library'
+  | 'ranges'
+  | 'genesis'
+  | 'name'
+  | 'options'
+  | 'pools'
+  | 'reports'
+  | 'sharedNames'
+  | 'shell'
+  | 'startedMs'
+  | 'state'
+  | 'transport'
+>;
+
+/** The alarms of all subsystems, each with its advice. */
+function collectAlarms(
+  parts: StatusSources,
+  dials: ReturnType<Parts['transport']['dials']>,
+): Status['alarms'] {
+  return [
+    ...duplicateAlarms(parts),
+    ...alarmsOf(parts.shell.state),
+    ...(parts.reports.failedVotes ?? []),
+    ...otherClusterAlarms(dials),
+    ...alarmsForNames(parts),
+  ].map(({ member, countsLive, ...each }) => withAdvice(parts, 'alarm', each));
+}
+
+/** What `hedgerow status` shows. If `onlyPeers` is given, it lists only those peers. */
+export function statusOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>): Status {
+  const { shell, env, genesis, state, name, host } = parts;
+  const node = shell.state;
+  const others = env.replica.present.size - (env.replica.present.has(node.member) ? 1 : 0);
+  const dials = parts.transport.dials();
+  const foreignReports = host?.findings.foreign.reports ?? [];
+  const waitingEntries = [
+    ...waitingForOffline(parts),
+    ...waitingOf(node, env).map((each) =>
+      markAsConnecting(dials, withAllocationState(parts, each)),
+    ),
+    ...waitingForNames(parts),
+    ...waitingForHoldDowns(node),
+    ...waitingForDials(dials, isLastMember(parts)),
+    ...(host ? waitingForMachine(host) : waitingForRunDirectory(parts)),
+    ...parts.failedChecks.values(),
+  ];
+  return {
+    member: node.member,
+    name,
+    cluster: genesis.cluster,
+    network: state.store.identity.network,
+    zone: parts.options.zone ?? '',
+    version,
+    upMs: Math.round(performance.now() - parts.startedMs),
+    listen: listenAddresses(parts.options),
+    routes: parts.options.routes ?? 'none',
+    ...(host?.tunnel && { tunnel: host.tunnel.status() }),
+    ...stateWithNameLog(parts, phaseOf(node, others + 1)),
+    pools: blockPools(parts).map((pool) => ({
+      ...poolStatus(parts, pool),
+      ...outsideZoneField(parts, pool),
+    })),
+    guardians: guardianStatus(parts),
+    peers: peersOf(parts, onlyPeers),
+    waiting: summarizeSimilar(emptyIfClone(node, waitingEntries)).map((each) =>
+      withAdvice(parts, 'waiting', withLocalFacts(parts, each)),
+    ),
+    alarms: collectAlarms(parts, dials),
+    ...noticeFields(parts, onlyPeers === undefined, waitingEntries),
+    ...(parts.ranges && { isPeer: true }),
+    ...migrationsInForce(parts),
+    ...offlineStatus(parts),
+    ...pinStatus(parts),
+    ...(onlyPeers === undefined && drainStatus(parts)),
+    ...(host?.runDirectory.hasExpired() && { areBlocksExpired: true }),
+    ...(foreignReports.length === 0 ? {} : { foreign: foreignReports }),
+  };
+}
+
+/**
+ * Corrects the waiting entry `quorum` if no pool serves containers, or plugins have already stopped allocating. Only
+ * the run directory knows when an earlier start last confirmed the blocks, so the reducer cannot tell.
+ */
+function withAllocationState({ pools, host }: StatusSources, entry: Waiting): Waiting {
+  if (entry.code !== 'quorum' || entry.cause !== 'unreachable') return entry;
+  const args = entry.args as WaitingArguments['quorum']['unreachable'];
+  if (pools.length === 0)
+    return waiting('quorum', 'unreachable', { ...args, allocation: 'no-containers' });
+  if (args.allocation !== 'expires' || !host?.runDirectory.hasExpired()) return entry;
+  return waiting('quorum', 'unreachable', { ...args, allocation: 'expired' });
+}
+
+/** Adds what the reducer does not know to an entry: the command that removes a host, or the name of a bridge. */
+function withLocalFacts(parts: StatusSources, entry: Waiting): Waiting {
+  const { code, cause } = entry;
+  // A replica of the library is told about `alone` instead, and `remove` chooses its own order.
+  if (parts.library || parts.pools.length === 0) return entry;
+  if (code === 'start' && cause === 'confirmation') {
+    const { members } = entry.args as WaitingArguments['start']['confirmation'];
+    if (members.length === 0) return entry;
+    return waiting(code, cause, { members, removal: removalAdvice(parts, members) });
+  }
+  if (code !== 'space') return entry;
+  if (cause === 'range-full') return withBridgeName(parts, entry);
+  if (cause === 'hold-down' || cause === 'pinned') {
+    if (parts.env.replica.admissions.mayOrder(parts.shell.state.member)) return entry;
+    const args = entry.args as WaitingArguments['space'][typeof cause];
+    return waiting(code, cause, { ...args, needsKey: true });
+  }
+  if (cause !== 'owners-unreachable') return entry;
+  const args = entry.args as WaitingArguments['space']['owners-unreachable'];
+  return waiting(code, cause, { ...args, removal: removalAdvice(parts, args.members) });
+}
+
+/** Replaces the member ids in the message with names, and adds the advice from the catalogue of diagnostics. */
+function withAdvice<Entry extends Waiting>(
+  parts: StatusSources,
+  kind: 'alarm' | 'waiting',
+  entry: Entry,
+): Entry & StatusAdvice {
+  const { library, options } = parts;
+  const upAdvice = isSetUpByUp(options) ? adviceForUp(entry) : {};
+  const { message = entry.message, ...advice } = library
+    ? libraryWording(library, kind, entry)
+    : upAdvice;
+  return {
+    ...entry,
+    ...adviceFor(kind, entry.code, entry.cause),
+    ...(kindOfSteps(parts) === library && advice),
+    message: withMemberNames(parts, message),
+  };
+}
+
+function waitingForMachine(parts: HostParts): readonly Waiting[] {
+  return [
+    ...parts.runDirectory.problems(),
+    ...parts.routeProblems().map(waitingForRoute),
+    ...waitingForForwarding(parts),
+    ...waitingForMigrationScan(parts),
+    ...waitingForHeldAddresses(parts),
+  ];
+}
+
+/** Reports the pools for containers that a replica does not serve. */
+function waitingForRunDirectory(parts: StatusSources): readonly Waiting[] {
+  if (isNeverHost(parts)) return [];
+  return rangePools(parts).map(({ name }) => waiting('run-directory', 'absent', { pool: name }));
+}
+
+function waitingForRoute({
+  prefix,
+  reason: detail,
+  isRefused,
+  isOtherMode,
+  unfiltered,
+}: RouteProblem): Waiting {
+  if (unfiltered) return waiting('route-refused', 'no-filter', { detail, tunnel: unfiltered });
+  if (isOtherMode) return waiting('route', 'encryption', { detail });
+  if (prefix === '') return waiting('route-refused', 'all', { detail });
+  return waiting(isRefused ? 'route-refused' : 'route', 'prefix', { prefix, detail });
+}
+
+function guardianStatus({ shell, env }: StatusSources): GuardianStatus {
+  const { epoch, members, quorum, reachable } = guardiansOf(shell.state);
+  const { member: self, peers } = shell.state;
+  const connections = members.map((member) => ({
+    ...namedMember(env, member),
+    connected: member === self || peers.get(member)?.connected === true,
+  }));
+  return { epoch, members, quorum, reachable, connections };
+}
+
+/** The other members. Departed ones are listed only while they are in contact, because an operator must stop them. */
+function peersOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>): readonly PeerStatus[] {
+  const { shell, env } = parts;
+  const { members, present, registers, admissions } = env.replica;
+  const { member: self, peers } = shell.state;
+  const rejectedPeers = new Set(turnedAway({ state: shell.state, env }));
+  const wanted = onlyPeers ?? new Set([...present.keys(), ...peers.keys(), ...rejectedPeers]);
+  const known = [...wanted].filter(
+    (each) => each !== self && (members.has(each) || peers.has(each)),
+  );
+  return known.sort().flatMap((member) => {
+    const { connected = false } = peers.get(member) ?? {};
+    const isDeparted = registers.isGone(member);
+    // List a departed member only if it is connected or tries to connect. A member that was revoked and then forgotten
+    // cannot connect, but its attempts show that it still runs.
+    if (isDeparted && !connected && !rejectedPeers.has(member)) return [];
+    const name = members.get(member)?.name ?? '';
+    const lastHeardMs = msSinceContact(parts, member);
+    const isUnconnected = !connected && isUnconnectedByDesign(parts, member);
+    const revoked = !isDeparted && admissions.isRevoked(member);
+    const durable = knownDurableCount(parts.shell.state, parts.env, member);
+    const flags = {
+      ...(durable > 0 && { durable }),
+      ...(isDeparted ? { gone: isDeparted } : {}),
+      ...(isUnconnected ? { apart: isUnconnected } : {}),
+      ...(revoked ? { revoked } : {}),
+    };
+    const peer = { member, name, connected, lastHeardMs, ...flags };
+    const forgetInMs = parts.reports.forgetInMs?.(peer);
+    return [forgetInMs === undefined ? peer : { ...peer, forgetInMs }];
+  });
+}
+
+function waitingForMigrationScan({ reports }: HostParts): Status['waiting'] {
+  const detail = reports.migrationProblem;
+  return detail === undefined ? [] : [waiting('migration', 'cannot-observe', { detail })];
+}
+
+function waitingForHeldAddresses({ env, findings, pools }: HostParts): Status['waiting'] {
+  const all = effectiveHeldAddresses(env, findings.held);
+  return pools.flatMap(({ name: pool }) => {
+    const addresses = all
+      .filter((each) => each.pool === pool)
+      .map(({ text, where }) => ({ address: text, where }));
+    return addresses.length === 0 ? [] : [waiting('held', 'no-claim', { pool, addresses })];
+  });
+}
+
+function waitingForForwarding({ routeMode, pools, routes: kernel }: HostParts): Status['waiting'] {
+  if (!routeMode.writesRoutes || kernel?.turnsOnForwarding()) return [];
+  const routed = pools.filter(({ routes }) => routes !== 'none');
+  return forwardingProblems(routed);
+}
+
+/** Matches any member id, known or not. */
+const memberIdPattern = /^12D3KooW\w{44}$/;
+
+/**
+ * Replaces the member ids in a message with names. An id without a name is shortened, and one whose name is unsafe in a
+ * command stays whole. Also applies `reword`, which spells options as the agent's user knows them.
+ */
+export function withMemberNames(
+  { env, options }: Pick<Parts, 'env' | 'options'>,
+  message: string,
+): string {
+  const rewordedMessage = options.reword?.(message) ?? message;
+  // Leave ids after `/p2p/` unchanged, because a multiaddr can be dialled only with the whole id.
+  return rewordedMessage.replace(/(?<!\/p2p\/)\b\w+/g, (word) => {
+    const name = env.replica.members.get(word)?.name;
+    // Keep the whole id in a command if the member's name is also its successor's, or no longer known.
+    const isInCommand = [`hedgerow forget ${word}`, `remove('${word}')`].some((text) =>
+      rewordedMessage.includes(text),
+    );
+    if (isInCommand || isDepartedWithPins(env, word))
+      return commandLineName(env.replica.members, word);
+    if (name) return shellSafeName(name, word);
+    return memberIdPattern.test(word) ? shortId(word) : word;
+  });
+}
+
+/** This node's counters of register writes, messages and bytes. */
+export function countsOf({ reports, transport }: Pick<Parts, 'reports' | 'transport'>): Counts {
+  const stats = transport.stats();
+  return {
+    registerWrites: reports.registerWrites,
+    messages: { sent: stats.sent + stats.published, received: stats.received + stats.gossiped },
+    bytes: { sent: stats.bytesSent, received: stats.bytesReceived },
+  };
+}
+
+/** True if this node is the last member of a cluster that once had others. */
+function isLastMember({ env: { replica }, shell }: StatusSources): boolean {
+  const { members, present, admissions } = replica;
+  const self = shell.state.member;
+  for (const member of present.keys())
+    if (member !== self && admissions.isAdmitted(member)) return false;
+  return replica.checkpoint !== undefined || members.size > (members.has(self) ? 1 : 0);
+}

@@ -1,0 +1,249 @@
+/**
+ * Announces this node's addresses and a host's ranges, and again when they change, because other members route to them.
+ * Networks can come up after the agent, and DHCP leases can end.
+ */
+
+import { must } from '@hedgerow/core';
+import {
+  type Cidr,
+  contains,
+  formatPrefix,
+  parseAddress,
+  prefixOf,
+  subtract,
+} from '@hedgerow/core/address';
+import { type Input, isLargeCluster, ownRanges } from '@hedgerow/core/internal/cluster';
+import { hasHostRanges } from '@hedgerow/core/internal/pool';
+import {
+  announcedRanges,
+  withoutRangeGateways,
+  withRangeGateways,
+} from '@hedgerow/core/internal/ranges';
+import { dialAddresses } from '../machine/announcement.ts';
+import { hostAddresses, maxAnnouncedAddresses } from '../machine/host.ts';
+import { ownPoolAddresses } from '../machine/poolAddresses.ts';
+import { listenAddresses } from '../runtime/network.ts';
+import type { Parts } from '../runtime/parts.ts';
+import { rangePools } from '../runtime/poolKinds.ts';
+import type { Tasks } from '../runtime/tasks.ts';
+import { prepareLevelAnnouncement } from './optionalLevels.ts';
+import { intervalTask } from './schedule.ts';
+
+type Dependencies = Pick<
+  Parts,
+  | 'env'
+  | 'events'
+  | 'host'
+  | 'log'
+  | 'name'
+  | 'options'
+  | 'pools'
+  | 'ranges'
+  | 'shell'
+  | 'state'
+  | 'transport'
+>;
+
+/** How often the addresses of this host are checked. */
+const checkIntervalMs = 30_000;
+/** The changes of the replicated set within this time share one check of all members' feature levels. */
+const levelDebounceMs = 200;
+/** The inputs within this time share one check of the host's ranges. */
+const rangeDebounceMs = 20;
+
+type AnnouncementBody = Extract<Input, { type: 'announce' }>['body'];
+
+/** The addresses inside pools that other members must not allocate: the host's own, and those of Docker's allocator. */
+function poolAddressesOfHost({ host, pools }: Dependencies): readonly Cidr[] {
+  if (host === undefined) return [];
+  const { findings } = host;
+  const addresses = [...findings.currentNetwork().addresses, ...findings.usedByDocker];
+  return ownPoolAddresses(pools, { addresses });
+}
+
+/** Creates the task that announces this node's addresses, at its start and after each change. */
+export function announceAddresses(
+  parts: Dependencies,
+  readHostAddresses: () => readonly string[] = () => addressesOfHost(parts),
+  readPoolAddresses: () => readonly Cidr[] = () => poolAddressesOfHost(parts),
+): Tasks['announcer'] {
+  let isRunning = false;
+  let hosts: readonly string[] = [];
+  let lastBodyJson = '';
+  let lastLevelJson = '';
+  let lastPoolAddresses: readonly Cidr[] = [];
+  const mayAnnounce = createRateLimit();
+  const announce = (): void => {
+    hosts = readHostAddresses();
+    const body = buildAnnouncement(parts, withVpnAddresses(parts, hosts), readPoolAddresses());
+    const text = JSON.stringify(body);
+    const levelAnnouncement = prepareLevelAnnouncement(parts);
+    const hasNewAddresses =
+      text !== lastBodyJson && (isUrgent(parts, body, lastPoolAddresses) || mayAnnounce());
+    if (!hasNewAddresses && JSON.stringify(levelAnnouncement) === lastLevelJson) return;
+    if (lastBodyJson !== '' && text !== lastBodyJson) {
+      const { nodeAddresses, dial, inPools } = body;
+      parts.log.info({ nodeAddresses, dial, inPools }, 'the addresses of this host changed');
+    }
+    lastBodyJson = text;
+    lastLevelJson = JSON.stringify(levelAnnouncement);
+    lastPoolAddresses = body.inPools ?? [];
+    const { level, ...newerFields } = levelAnnouncement;
+    parts.shell.dispatch({ type: 'announce', body: { ...body, ...newerFields }, level });
+    parts.host?.routes?.update();
+    parts.host?.poolFiles.write();
+  };
+  const timer = intervalTask(checkIntervalMs, announce);
+  return {
+    announceRanges: createRangeCheck(parts, () => isRunning && announce()),
+    check() {
+      if (isRunning && readHostAddresses().some((address) => !hosts.includes(address))) announce();
+    },
+    announceLevels: createLevelCheck(parts, () => {
+      if (isRunning && JSON.stringify(prepareLevelAnnouncement(parts)) !== lastLevelJson)
+        announce();
+    }),
+    start() {
+      isRunning = true;
+      announce();
+      // The pools decide which of the host's addresses are announced.
+      parts.events.on('pools', announce);
+      timer.start();
+    },
+    stop() {
+      isRunning = false;
+      parts.events.off('pools', announce);
+      timer.stop();
+    },
+  };
+}
+
+/**
+ * True for an announcement that skips the rate limit. Other members could allocate a new host address inside a pool until
+ * they learn of it, and would route by an outdated list of ranges.
+ */
+function isUrgent(
+  { pools }: Dependencies,
+  body: AnnouncementBody,
+  inPools: readonly Cidr[],
+): boolean {
+  if (body.inPools?.some((prefix) => !inPools.includes(prefix))) return true;
+  return announcedRanges(pools, body).length < announcedRanges(pools, { inPools }).length;
+}
+
+/** Returns a function that soon calls `check` if a feature level may have changed. It is cheap to call after every input. */
+function createLevelCheck({ env, ranges, shell }: Dependencies, check: () => void): () => void {
+  let lastFingerprint = '';
+  let isScheduled = false;
+  return () => {
+    const fingerprint = `${env.replica.size} ${shell.state.booted} ${ranges?.needsLevel}`;
+    if (fingerprint === lastFingerprint) return;
+    lastFingerprint = fingerprint;
+    // The program of a peer waits for its value. Only in a large cluster is the check worth a delay.
+    if (ranges && !isLargeCluster(shell.state)) return queueMicrotask(check);
+    if (isScheduled) return;
+    isScheduled = true;
+    setTimeout(() => {
+      isScheduled = false;
+      check();
+    }, levelDebounceMs).unref();
+  };
+}
+
+/** Returns a function that soon calls `onChange` if this host's ranges have changed. It is cheap to call after every input. */
+function createRangeCheck(parts: Dependencies, onChange: () => void): () => void {
+  let lastRangesJson = '[]';
+  let isScheduled = false;
+  function compare(): void {
+    isScheduled = false;
+    const rangesJson = JSON.stringify(ownRanges(parts.shell.state));
+    if (rangesJson !== lastRangesJson) onChange();
+    lastRangesJson = rangesJson;
+  }
+  return () => {
+    if (isScheduled || !parts.pools.some(hasHostRanges)) return;
+    isScheduled = true;
+    setTimeout(compare, rangeDebounceMs).unref();
+  };
+}
+
+/**
+ * A peer of `openRanges` leaves out its addresses in pools that are routed by block, such as a bridge's gateway. That
+ * bridge may be left from an earlier range. An excluded address is in no range, and may be on the hosts' LAN.
+ */
+function addressesOfHost({ env, pools, ranges }: Dependencies): readonly string[] {
+  const blockSubnetPools = ranges
+    ? rangePools({ env }).filter(({ subnet }) => subnet === 'block')
+    : [];
+  const rangeSpace = blockSubnetPools.flatMap(({ prefix, exclude = [] }) =>
+    subtract(prefixOf(prefix), exclude.map(prefixOf)),
+  );
+  return hostAddresses(pools).filter(
+    (address) => !rangeSpace.some((prefix) => contains(prefix, must(parseAddress(address)))),
+  );
+}
+
+/** The rate limit of announcements: the size of a burst, and the interval after it in milliseconds. */
+const [maxBurst, refillIntervalMs] = [30, 1_800_000];
+
+/**
+ * Limits the rate of announcements, which every member stores until a checkpoint. Without checkpoints, an address that
+ * flaps twice a minute would exhaust this node's publishing limit within weeks.
+ */
+function createRateLimit(): () => boolean {
+  let tokens = maxBurst;
+  let atMs = performance.now();
+  return () => {
+    const nowMs = performance.now();
+    tokens = Math.min(maxBurst, tokens + (nowMs - atMs) / refillIntervalMs);
+    atMs = nowMs;
+    if (tokens < 1) return false;
+    tokens -= 1;
+    return true;
+  };
+}
+
+/** Adds the address of a VPN that is down. If this node withdrew it, other members would send their packets outside the VPN. */
+function withVpnAddresses({ host }: Dependencies, hosts: readonly string[]): readonly string[] {
+  if (hosts.length === 0) return hosts;
+  const vpnAddresses = host?.tunnel?.status().vpn?.map(({ address }) => address) ?? [];
+  return [...new Set([...hosts, ...vpnAddresses])].slice(0, maxAnnouncedAddresses);
+}
+
+/**
+ * Builds this node's announcement. If the host has lost its network and has no addresses, the announcement repeats the
+ * previous addresses.
+ */
+function buildAnnouncement(
+  parts: Dependencies,
+  hosts: readonly string[],
+  poolAddresses: readonly Cidr[],
+): AnnouncementBody {
+  const { options, state, transport, name, env } = parts;
+  const { advertise = [], nodeAddresses = [], zone = '' } = options;
+  const lastAnnouncement = env.replica.members.get(state.key.member);
+  const listen = listenAddresses(options);
+  const dial = dialAddresses({ advertise, listen, listening: transport.addresses() }, hosts);
+  const detectedEndpoints =
+    parts.host?.tunnel?.announcedEndpoints(advertise, hosts, lastAnnouncement?.nodeAddresses) ??
+    hosts;
+  const endpoints = nodeAddresses.length > 0 ? nodeAddresses : detectedEndpoints;
+  const isCutOff = hosts.length === 0 && poolAddresses.length === 0;
+  const ownAddresses = isCutOff
+    ? withoutRangeGateways(parts.pools, lastAnnouncement ?? {}).map(formatPrefix)
+    : poolAddresses;
+  const addressesInPools = withRangeGateways(
+    parts.pools,
+    ownAddresses,
+    ownRanges(parts.shell.state),
+  );
+  return {
+    name,
+    zone,
+    store: state.store.storeId,
+    nodeAddresses: endpoints.length > 0 ? endpoints : (lastAnnouncement?.nodeAddresses ?? []),
+    dial: dial.length > 0 ? dial : (lastAnnouncement?.dial ?? []),
+    // Always announce the host's addresses inside pools, whatever is configured, so that no node allocates them.
+    ...(addressesInPools.length === 0 ? {} : { inPools: addressesInPools }),
+  };
+}

@@ -1,0 +1,282 @@
+/** Performs the reducer's effects on the database, the network and the run directory. */
+
+import { refuse } from '@hedgerow/core';
+import type { BlockUsage, ClusterEvent } from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
+import { recordId, type SignedRecord } from '@hedgerow/core/internal/entries';
+import { bytesOf, isRetired } from '@hedgerow/core/internal/replica';
+import { isNeverHost } from '../../containers/bootId.ts';
+import { detach } from '../../support/bugs.ts';
+import { type DepartureDeps, onForgotten, resumeLeave } from '../operations/departures.ts';
+import { pruneTokens } from '../operations/tokens.ts';
+import { alarmFor } from '../runtime/audience.ts';
+import { onLeft, recordMembershipEnd } from '../runtime/memberEnd.ts';
+import { updateTransportPeers } from '../runtime/network.ts';
+import type { HostParts, Parts } from '../runtime/parts.ts';
+import type { ShellPorts, StoragePorts } from '../runtime/shell.ts';
+import type { BlockEffect, Tasks } from '../runtime/tasks.ts';
+import { type StartInput, storeOfflineBlocks } from '../setup/start.ts';
+import { withMemberNames } from '../status/reports.ts';
+import { type FailedVotes, watchFailedVotes } from './failedVotes.ts';
+
+type Dependencies = DepartureDeps &
+  Pick<
+    Parts,
+    'compact' | 'guests' | 'journal' | 'deferredStore' | 'preSharedKeys' | 'evictUpdate' | 'votes'
+  >;
+
+/** The other tasks that effects call. */
+type TaskDependencies = Pick<
+  Tasks,
+  'announcer' | 'copies' | 'draining' | 'durable' | 'statusPublisher'
+>;
+
+const unpublishedFenceText =
+  'the migration fence must first be written to the run directory, which is not writable';
+
+/**
+ * Writes the fence to the pool files if they lack it, and returns true if they have it now. Until then the `persist`
+ * effect fails, so that this node cannot confirm a fence that its plugins do not know.
+ */
+function publishFence({ poolFiles }: HostParts): boolean {
+  if (!poolFiles.isFencePublished()) poolFiles.write();
+  return poolFiles.isFencePublished();
+}
+
+/** Creates the task that performs the reducer's effects. Once it starts, the shell processes its queued inputs. */
+export function runEffects(parts: Dependencies, tasks: TaskDependencies): Tasks['effects'] {
+  const failedVotes = watchFailedVotes(parts);
+  /** The latest effect on each block that no run directory has answered. */
+  const unanswered = new Map<string, BlockEffect>();
+  function block(effect: BlockEffect): void {
+    const { host, ranges, shell } = parts;
+    // A leaving host must tell the reducer that its bridges no longer hold their ranges.
+    if (host && (shell.state.isLeaving || !host.poolFiles.isComplete())) host.poolFiles.write();
+    // Tell plugins when the offline blocks expire, before any such block is published.
+    if (shell.state.offline?.untilMs !== undefined) tasks.statusPublisher.publishNow();
+    if (host) return runBlockEffect(host, effect);
+    const { pool, prefix } = effect;
+    unanswered.delete(prefix);
+    const type = ranges ? ranges.outcomeOf(effect) : replicaOutcomeOf(parts, effect);
+    if (type) queueMicrotask(() => shell.dispatch({ type, pool, prefix }));
+    else if (!isNeverHost(parts)) unanswered.set(prefix, effect);
+  }
+  return {
+    start: () => parts.shell.connect({ ...createShellPorts(parts, tasks, failedVotes), block }),
+    openBlocks: () => unanswered.forEach(block),
+    stop: failedVotes.stop,
+  };
+}
+
+function storagePorts(parts: Dependencies, failedVotes: FailedVotes): StoragePorts {
+  const { state, deferredStore, log } = parts;
+  return {
+    persist: ({ register, update }) => {
+      if (parts.host && !publishFence(parts.host))
+        return refuse('run-directory', unpublishedFenceText);
+      const ownUpdates = update === undefined ? [] : [bytesOf(update)];
+      // Store the queued updates of other members in the same transaction, because the register may depend on them.
+      const stored = deferredStore.storeWith((queued) =>
+        state.store.persist({
+          ...(register === undefined ? {} : { register }),
+          updates: [...queued, ...ownUpdates],
+        }),
+      );
+      if (!stored.ok || register === undefined) return stored;
+      parts.durable.onRegisterStored(register.estate);
+      parts.reports.registerWrites++;
+      return stored;
+    },
+    persistAcceptor: (record) => {
+      // The queued updates share the vote's sync. On a full disk, the vote alone may still fit.
+      const combinedWrite = deferredStore.storeWith((queued) =>
+        state.store.persistAcceptor(record, queued),
+      );
+      const isFull = !combinedWrite.ok && combinedWrite.error.code === 'storage-full';
+      const stored = isFull ? state.store.persistAcceptor(record) : combinedWrite;
+      if (stored.ok) return stored;
+      log.warn({ owner: record.owner }, stored.error.message);
+      failedVotes.report(stored.error.message);
+      return stored;
+    },
+    persistOffline: (marks) =>
+      storeOfflineBlocks(
+        state.store,
+        marks,
+        parts.ranges?.isSyncedLater(marks) ? 'boot' : undefined,
+      ),
+    persistCheckpoint: (bytes, update) => {
+      deferredStore.flush();
+      const stored = state.store.persistCheckpoint(bytes, update && bytesOf(update));
+      if (!stored.ok) log.warn({ problem: stored.error.message }, 'cannot store a checkpoint');
+      return stored;
+    },
+    dropAcceptor: (owner, epoch) => {
+      // The proof that the epoch has ended may still be queued. If any queued update was lost, keep the acceptor's
+      // record until the next start.
+      const dropped = deferredStore.flush() && state.store.dropAcceptor(owner, epoch);
+      if (dropped && !dropped.ok) log.debug({ owner }, dropped.error.message);
+    },
+    storeLater: (update) => deferredStore.storeLater(bytesOf(update)),
+    storeNow: () => deferredStore.flush(),
+  };
+}
+
+function createShellPorts(
+  parts: Dependencies,
+  tasks: TaskDependencies,
+  failedVotes: FailedVotes,
+): Omit<ShellPorts, 'block'> {
+  const { transport, log, events } = parts;
+  const { statusPublisher } = tasks;
+  let isPruningDue = false;
+  function pruneWhenIdle(): void {
+    isPruningDue = true;
+    parts.shell.dispatch({ type: 'tick' });
+  }
+  return {
+    ...storagePorts(parts, failedVotes),
+    send: (to, message) => {
+      parts.ranges?.transfers.sent(to, message);
+      transport.send(to, message);
+    },
+    gossip: ({ update, since, isSent }) => {
+      if (!isSent) transport.gossip(bytesOf(parts.env.replica.sent(update, since)));
+      // The update is in the database and in the replicated set by now, so its bytes can leave memory.
+      parts.evictUpdate(bytesOf(update));
+    },
+    peers: () => updateTransportPeers(parts),
+    event: (event) => {
+      // The alarm may have closed the blocks, so plugins need the reason immediately.
+      if (event.type === 'alarm') statusPublisher.publishNow();
+      if (event.type === 'names') parts.host?.tasks.names.changed();
+      if (event.type === 'checkpoint') {
+        // Prune in a later turn of the event loop, because adopting has already made this one long.
+        setTimeout(pruneWhenIdle).unref();
+        const { generation, id, isChecked } = event;
+        log.info({ generation, id, isRecomputed: isChecked }, 'took a checkpoint');
+      }
+      onEvent(parts, tasks, event);
+    },
+    idle: (isRoutine) => {
+      // Prune only now that no input is queued. Before that, an update may be stored but not yet in the replicated set,
+      // and compaction would lose it.
+      if (isPruningDue) pruneAfterCheckpoint(parts);
+      isPruningDue = false;
+      // No plugin reads the status of a peer, and `onIdle` wakes its program.
+      if (isRoutine || parts.ranges) statusPublisher.publishLater();
+      else statusPublisher.publishSoon();
+      parts.host?.tasks.hints.check();
+      tasks.durable.check();
+      tasks.copies.check();
+      tasks.announcer.announceLevels();
+      tasks.announcer.announceRanges();
+      parts.ranges?.onIdle();
+      parts.host?.routes?.onIdle();
+    },
+    fail: (error) => {
+      log.error(
+        { error: error.stack },
+        'the agent stopped because its internal state is inconsistent; please report it',
+      );
+      events.emit('failed', error);
+    },
+  };
+}
+
+/** Returns a predicate that rejects records voided by a dispute resolution, because those transferred nothing. */
+function unvoidedRecordFilter({ env }: Dependencies): (record: SignedRecord) => boolean {
+  return ({ body }) => env.replica.view.status(recordId(body)) !== 'fallen';
+}
+
+function onEvent(parts: Dependencies, tasks: TaskDependencies, event: ClusterEvent): void {
+  const { events, journal, host } = parts;
+  switch (event.type) {
+    case 'ownership':
+      journal.queueRecords(event.records.filter(unvoidedRecordFilter(parts)), (member) =>
+        withMemberNames(parts, member),
+      );
+      events.emit('ownership', event.records);
+      // Scan the host when space arrives, because containers of an earlier member of this machine may use it.
+      if (event.records.some(({ body }) => body.owner === parts.state.key.member))
+        detach(host?.tasks.kernel.check(true));
+      host?.routes?.update();
+      return;
+    case 'members':
+      events.emit('members', event.members);
+      updateTransportPeers(parts);
+      host?.routes?.update();
+      return;
+    case 'pools':
+      // Write the files first, so that plugins stop allocating newly excluded addresses before the change is reported.
+      host?.poolFiles.write();
+      journal.logPools(event.pools);
+      events.emit('pools', event.pools);
+      host?.routes?.update();
+      return;
+    case 'fences':
+      host?.poolFiles.write();
+      host?.tasks.orphans.changed();
+      // Inspect the host again, because migrations decide which overlaps with its networks are expected.
+      return host?.tasks.host.check();
+    case 'alarm':
+      recordMembershipEnd(parts, event.alarm);
+      events.emit('alarm', alarmFor(parts, event.alarm));
+      return;
+    case 'clones':
+      return tasks.copies.store(event.record);
+    case 'forgotten':
+      return onForgotten(parts, event);
+    case 'draining':
+      return tasks.draining.changed(event.isDraining);
+    case 'left':
+      return onLeft(parts);
+    default:
+      return;
+  }
+}
+
+/** Starts the reducer, with the blocks that were found in the run directory. */
+export function startReducer(
+  parts: Dependencies,
+  start: StartInput,
+  found: readonly BlockUsage[],
+): void {
+  updateTransportPeers(parts);
+  parts.shell.dispatch({ ...start, isLeaving: resumeLeave(parts), found });
+}
+
+/** Performs an effect on a block in the run directory. */
+function runBlockEffect({ runDirectory, tasks }: HostParts, effect: BlockEffect): void {
+  if (effect.type === 'withdrawBlock') return runDirectory.withdraw(effect);
+  if (effect.type === 'closeBlock') return runDirectory.close(effect);
+  const goal = effect.type === 'publishBlock' ? 'publish' : 'reopen';
+  tasks.lan.openAfterScans(effect, runDirectory.defer(goal, effect));
+}
+
+/**
+ * A replica allocates from no block. One that never will reports its blocks as open, or the reducer would keep replacing
+ * them and use up the pool.
+ */
+function replicaOutcomeOf(
+  parts: Dependencies,
+  { type }: BlockEffect,
+): 'published' | 'withdrawn' | undefined {
+  if (type === 'withdrawBlock') return 'withdrawn';
+  return type !== 'closeBlock' && isNeverHost(parts) ? 'published' : undefined;
+}
+
+/** After a checkpoint, drops what the agent kept about the history that it replaces. */
+function pruneAfterCheckpoint(parts: Dependencies): void {
+  const { env, state, log, departures } = parts;
+  parts.deferredStore.flush();
+  parts.compact();
+  parts.votes.prune();
+  for (const peer of parts.guests.takeAdmitted()) detach(parts.transport.disconnect(peer));
+  const isRetiredMember = (member: MemberId): boolean => isRetired(env.replica, member);
+  parts.preSharedKeys.prune(isRetiredMember);
+  for (const member of departures.forgets.keys())
+    if (isRetiredMember(member)) departures.forgets.delete(member);
+  const pruned = pruneTokens(state.store, isRetiredMember, env.wallMs ?? Date.now());
+  if (!pruned.ok) log.warn({ problem: pruned.error.message }, 'cannot remove old join tokens');
+}

@@ -1,0 +1,58 @@
+/** The exchanges with other members that bypass the reducer. */
+
+import * as z from 'zod';
+import { answerScanRequest } from '../../migration/migratingMembers.ts';
+import { answerQuery, decode } from '../addresses/addressQueries.ts';
+import { handleLeaveOrder, type LeaveTasks } from '../operations/departures.ts';
+import { handleRevocation } from '../operations/members.ts';
+import { answerPoolQuestion } from '../operations/poolPolls.ts';
+import type { Parts } from '../runtime/parts.ts';
+import type { RequestHandlers, Task, Tasks } from '../runtime/tasks.ts';
+import { encodeOwnHealth } from '../status/nodeHealth.ts';
+import { encodeOwnRoutes } from '../status/nodeRoutes.ts';
+import { encodeOwnSummary } from '../status/nodeSummary.ts';
+import { encodeOwnAlarms } from '../status/nodes.ts';
+import { intervalTask } from './schedule.ts';
+
+/** Creates the task that answers other members' requests. Once started, it answers until the transport stops. */
+export function answerRequests(parts: Parts, tasks: LeaveTasks): Tasks['requests'] {
+  let handlers: RequestHandlers | undefined;
+  return {
+    handlers: () => handlers,
+    start() {
+      handlers = {
+        nodeSummary: () => encodeOwnSummary(parts),
+        alarms: () => encodeOwnAlarms(parts),
+        routes: () => encodeOwnRoutes(parts),
+        health: () => encodeOwnHealth(parts),
+        query: async (question, from) =>
+          (parts.host
+            ? parts.host.tasks.dns.answer(question, from)
+            : answerWithoutNames(question)) ??
+          answerPoolQuestion(parts, question) ??
+          answerQuery(parts, question),
+        scan: () => answerScanRequest(parts),
+        handleOrder: (order) =>
+          void (handleRevocation(parts, order) || handleLeaveOrder(parts, tasks, order)),
+      };
+    },
+  };
+}
+
+const dnsQuestionSchema = z.object({ type: z.enum(['names', 'changed']) });
+
+/** Tells a host that this member has no containers with DNS names. Without a reply, the host would keep asking. */
+function answerWithoutNames(question: Uint8Array): Uint8Array | undefined {
+  return decode(dnsQuestionSchema, question) && Buffer.from('[]');
+}
+
+/**
+ * Creates the task that resends this node's pre-shared keys to its peers at each heartbeat during a key rotation. A
+ * short partition can lose the new key or its confirmation without ending the connection.
+ */
+export function resendKeys({ preSharedKeys, transport, shell }: Parts): Task {
+  return intervalTask(shell.state.tuning.heartbeatMs, () => {
+    const { encodedRing, keys } = preSharedKeys;
+    if (encodedRing !== undefined && keys.length > 1) transport.sendKeys(encodedRing);
+  });
+}

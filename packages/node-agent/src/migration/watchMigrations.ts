@@ -1,0 +1,114 @@
+/** Watches the containers of this host during and after a migration. */
+
+import { formatAddress, type Prefix } from '@hedgerow/core/address';
+import {
+  addressesInSandboxes,
+  addressesOfHost,
+  netnsPathByLiveAddress,
+} from '../containers/leaks/index.ts';
+import { effectiveCooldownMs, runLocation } from '../containers/locations.ts';
+import type { HostParts } from '../member/runtime/parts.ts';
+import type { HostTasks, Task } from '../member/runtime/tasks.ts';
+import { intervalTask, skipIfRunning } from '../member/tasks/schedule.ts';
+import {
+  holdOrphans,
+  holdRemainingOrphans,
+  isImporting,
+  oldAllocatorRange,
+  scanAllPools,
+  tickMs,
+} from './orphans.ts';
+
+type Dependencies = Pick<
+  HostParts,
+  'bootId' | 'env' | 'options' | 'pools' | 'reports' | 'runDirectory' | 'shell'
+>;
+
+/** The interval between scans of this host's interfaces. */
+const scanIntervalMs = 5_000;
+
+/**
+ * Creates the task that releases the addresses that a migration holds on this node, once their containers have ended.
+ *
+ * Guarantee: the task releases an address only if it was on no interface of this machine at every scan during a whole
+ * cooldown, and at two scans at least. An address that the import found on no interface stays held until its sandbox
+ * has ended. The task releases nothing while the agent is blind. Nor does it while the import is unfinished, because
+ * the old allocator may still list the addresses.
+ */
+export function watchHeldAddresses(parts: Dependencies): Task {
+  let absentSinceMs = new Map<string, number>();
+  async function check(): Promise<void> {
+    const poolsWithHolds = parts.pools.filter(({ name }) => heldPrefixes(parts, name).length > 0);
+    const observed = poolsWithHolds.length === 0 ? undefined : await netnsPathByLiveAddress();
+    parts.reports.migrationProblem = observed?.ok === false ? observed.error.message : undefined;
+    const [before, nowMs] = [absentSinceMs, parts.env.nowMs];
+    absentSinceMs = new Map();
+    if (observed?.ok !== true) return;
+    const live = new Set([...observed.value.keys(), ...addressesOfHost()]);
+    for (const pool of poolsWithHolds) {
+      const all = heldPrefixes(parts, pool.name);
+      const sandboxAddresses = await addressesInSandboxes(
+        runLocation(parts),
+        all.map(formatAddress),
+      );
+      if (isImporting(parts, pool.name)) continue;
+      const held = all.filter((address) => {
+        const text = formatAddress(address);
+        if (live.has(text) || sandboxAddresses.has(text)) return false;
+        const sinceMs = before.get(text);
+        absentSinceMs.set(text, sinceMs ?? nowMs);
+        return sinceMs !== undefined && nowMs - sinceMs >= effectiveCooldownMs(parts.options, pool);
+      });
+      if (held.length === 0) continue;
+      parts.shell.dispatch({ type: 'migration', pool: pool.name, step: { step: 'release', held } });
+    }
+  }
+  // Release nothing if leak collection is off, because containers that this agent cannot see may then be running.
+  if (parts.options.leakCollection === 'off') return {};
+  return intervalTask(scanIntervalMs, skipIfRunning(check));
+}
+
+function heldPrefixes({ shell: { state } }: Dependencies, pool: string): readonly Prefix[] {
+  return state.fences.get(pool)?.held.get(state.member) ?? [];
+}
+
+/**
+ * Creates the task that looks for orphaned addresses. It scans periodically after `hedgerow import` has finished on
+ * this node, and once more when the migration ends.
+ */
+export function watchOrphans(parts: HostParts): HostTasks['orphans'] {
+  const watchedPrefixesByPool = new Map<string, readonly Prefix[]>();
+  let lastScanMs = performance.now();
+  async function check(): Promise<void> {
+    const isDue = performance.now() - lastScanMs >= scanIntervalMs;
+    if (isDue) lastScanMs = performance.now();
+    for (const [pool, fence] of [...parts.shell.state.fences]) {
+      const range = oldAllocatorRange(parts, pool);
+      if (range.length > 0) watchedPrefixesByPool.set(pool, range);
+      if (fence.state !== 'ended') {
+        if (isDue) await holdOrphans(parts, pool);
+        continue;
+      }
+      const last = watchedPrefixesByPool.get(pool) ?? [];
+      watchedPrefixesByPool.delete(pool);
+      await holdRemainingOrphans(parts, pool, last);
+    }
+    const fences = [...parts.shell.state.fences.values()];
+    if (watchedPrefixesByPool.size === 0 && fences.every(({ state }) => state !== 'open'))
+      timer.stop();
+  }
+  const timer = intervalTask(tickMs, skipIfRunning(check));
+  let isRunning = false;
+  return {
+    scan: () => scanAllPools(parts),
+    changed: () => void (isRunning && timer.start()),
+    start() {
+      isRunning = true;
+      timer.start();
+    },
+    stop() {
+      isRunning = false;
+      timer.stop();
+    },
+  };
+}

@@ -1,0 +1,35 @@
+/** Checks that the pools with `isolated=true` are as separate as their user expects. */
+import type { Facts } from '../../cli/doctor/facts.ts';
+import { type Finding, faultFinding, okFinding } from '../../cli/doctor/findings.ts';
+
+/** Reports an agent that writes no rules, and each network that joins an isolated pool with an open one. */
+export function checkIsolation(facts: Facts): readonly Finding[] {
+  const { pools, agent, kernel, cni, runtimes = [] } = facts;
+  const isolated = pools.filter((pool) => pool.isolated).map(({ name }) => name);
+  if (isolated.length === 0) return [];
+  const networks = [
+    ...runtimes.flatMap((runtime) => runtime.networks ?? []),
+    ...cni.networks.map(({ file, pools: names }) => ({ label: file, pools: names })),
+  ];
+  const faults = networks.flatMap(({ label: network, pools: names }) => {
+    const isolatedPool = names.find((name) => isolated.includes(name));
+    const unisolatedPool = pools.find(
+      ({ name }) => names.includes(name) && !isolated.includes(name),
+    )?.name;
+    return isolatedPool && unisolatedPool
+      ? faultFinding('isolation', 'open-pool', {
+          network,
+          closed: isolatedPool,
+          open: unisolatedPool,
+        })
+      : [];
+  });
+  if (agent.status?.routes === 'none' && kernel === undefined)
+    faults.push(faultFinding('isolation', 'unmanaged', { pools: isolated }));
+  // `checkKernel` reports missing rules.
+  const hasRules = kernel?.every(
+    ({ part }) => part !== 'rules between pools' && part !== 'packet filter',
+  );
+  if (faults.length > 0 || !hasRules) return faults;
+  return isolated.map((name) => okFinding(`this host separates pool ${name} from the other pools`));
+}

@@ -1,0 +1,83 @@
+/** Finds the Docker networks in which Docker's own allocator uses addresses of a pool. */
+import { covers, formatPrefix, type Prefix, prefixOf } from '@hedgerow/core/address';
+import type { FencedPool } from '@hedgerow/core/internal/fence';
+import type { DriverlessNetwork, Facts } from '../../cli/doctor/facts.ts';
+import { type Finding, faultFinding } from '../../cli/doctor/findings.ts';
+import { recreationRemedy } from '../../cli/doctor/recreateNetwork.ts';
+import type { Host } from '../../cli/system/host.ts';
+import { parseRanges } from '../../cli/system/ranges.ts';
+import type { StatusNotice } from '../../contract/status.ts';
+import { servesContainersIn } from '../../member/wording/overlapOutage.ts';
+import { bridgeOf, type DockerNetwork } from '../setup/docker.ts';
+
+/** Asks Docker only if `up` has found it, or if the agent has seen one of its bridges in a pool. */
+export async function gatherDriverlessNetworks(
+  { runtimes = [], overlaps, pools }: Facts,
+  host: Host,
+): Promise<readonly DriverlessNetwork[]> {
+  const hasDocker =
+    runtimes.some(({ id }) => id === 'docker') ||
+    overlaps.some(({ cause }) => cause === 'docker-network');
+  if (!hasDocker) return [];
+  const listed = await host.callDocker<readonly DockerNetwork[]>('/networks');
+  if (!listed.ok) return [];
+  // The old allocator is expected in a pool under migration.
+  const activePools = pools.filter((pool: FencedPool) => !pool.disabled && !pool.fenced);
+  const subnetsInUse = listed.value
+    .filter(({ IPAM }) => IPAM.Driver === 'hedgerow')
+    .flatMap(({ IPAM }) => (IPAM.Config ?? []).flatMap(({ Subnet }) => prefixesIn(Subnet)));
+  const found: DriverlessNetwork[] = [];
+  for (const network of listed.value.filter(usesOwnAllocator)) {
+    const conflict = findConflict(network, activePools);
+    if (conflict === undefined) continue;
+    const { pool, subnet } = conflict;
+    const poolPrefix = prefixOf(pool.prefix);
+    // Docker allows one bridge for a subnet, and the driver needs the whole pool as that subnet.
+    const canUsePool =
+      pool.subnet !== 'block' &&
+      covers(poolPrefix, subnet) &&
+      !subnetsInUse.some((each) => covers(poolPrefix, each));
+    found.push({
+      name: network.Name,
+      device: bridgeOf(network),
+      pool: pool.name,
+      subnet: formatPrefix(subnet),
+      remedy: await recreationRemedy(host, network, canUsePool ? pool.prefix : undefined),
+    });
+  }
+  return found;
+}
+
+/** The overlap of Docker's default bridge has another remedy, because that network cannot be removed. */
+function usesOwnAllocator({ Name, IPAM }: DockerNetwork): boolean {
+  return IPAM.Driver === 'default' && Name !== 'bridge';
+}
+
+function prefixesIn(text = ''): readonly Prefix[] {
+  return parseRanges(text, '').map(({ prefix }) => prefix);
+}
+
+function findConflict(
+  { IPAM }: DockerNetwork,
+  pools: Facts['pools'],
+): { readonly pool: Facts['pools'][number]; readonly subnet: Prefix } | undefined {
+  for (const { Subnet, IPRange } of IPAM.Config ?? []) {
+    const [subnet] = prefixesIn(Subnet);
+    const [allocated] = prefixesIn(IPRange || Subnet);
+    const pool = allocated && pools.find((each) => servesContainersIn(each, allocated));
+    if (pool && subnet) return { pool, subnet };
+  }
+  return undefined;
+}
+
+/** Reports each such network as a problem, because every host that has it allocates the same addresses. */
+export function checkDriverlessNetworks({ driverless = [] }: Facts): readonly Finding[] {
+  return driverless.map(({ device: _, ...args }) => faultFinding('runtime', 'no-driver', args));
+}
+
+/** True for the agent's warning about the bridge of a network that `checkDriverlessNetworks` reports. */
+export function isDriverlessOverlap({ driverless = [] }: Facts, warning: StatusNotice): boolean {
+  return (
+    warning.code === 'overlap' && driverless.some(({ device }) => device === warning.args['device'])
+  );
+}
