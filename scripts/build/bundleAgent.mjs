@@ -34,7 +34,11 @@ const { metafile } = await build({
 writeFileSync(bundle, withoutModuleNames(escapeNonAscii(readFileSync(bundle, 'utf8'))));
 copyFileSync(join(import.meta.dirname, 'start.mjs'), join(lib, 'hedgerow.mjs'));
 const driver = join(lib, 'hedgerow-docker.mjs');
-await build({ ...commonOptions, entryPoints: [join(folder, 'dockerMain.ts')], outfile: driver });
+await build({
+  ...commonOptions,
+  entryPoints: [join(folder, '../runtimes/commands/dockerMain.ts')],
+  outfile: driver,
+});
 writePackages({ outputs: { ...metafile.outputs, ...page.metafile.outputs } }, AGENT_PACKAGES);
 
 /** esbuild leaves regular expressions unescaped. The loader reads one byte a character, which halves the memory of the source. */

@@ -43,7 +43,10 @@ const options = {
 rmSync(outdir, { recursive: true, force: true });
 const library = await build({
   ...options,
-  entryPoints: { index: join(source, 'index.ts'), allocator: join(source, 'allocator/index.ts') },
+  entryPoints: {
+    index: join(source, 'index.ts'),
+    allocator: join(source, 'containers/allocator/index.ts'),
+  },
   splitting: true,
   inject: [join(root, 'scripts/build/realClock.mjs'), join(root, 'scripts/build/inertChannel.mjs')],
 });

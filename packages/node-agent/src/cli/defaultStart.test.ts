@@ -25,11 +25,11 @@ it('the Docker driver starts without the full command line if no flag, variable 
 });
 
 it("the Docker driver's entry point imports no third-party package but zod, and no agent, store or protocol code", async () => {
-  const inputs = await listImportedModules(new URL('dockerMain.ts', import.meta.url));
+  const inputs = await listImportedModules(new URL('../runtimes/commands/dockerMain.ts', import.meta.url));
   expect(inputs.filter((path) => path.includes('node_modules') && !path.includes('/zod/'))).toEqual(
     [],
   );
-  const heavy = /node-agent\/src\/(agent|store|transport)|core\/src\/(cluster|register|replica)/;
+  const heavy = /node-agent\/src\/member|core\/src\/(cluster|register|replica)/;
   expect(inputs.filter((path) => heavy.test(path))).toEqual([]);
 });
 

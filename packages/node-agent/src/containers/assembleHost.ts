@@ -4,8 +4,7 @@ import { defaultRunDir } from '@hedgerow/core/internal/claims';
 import type { Input } from '@hedgerow/core/internal/cluster';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Log } from '../contract/log.ts';
-import type { BaseParts } from '../member/runtime/assemble.ts';
-import type { HostParts } from '../member/runtime/parts.ts';
+import type { HostParts, Parts } from '../member/runtime/parts.ts';
 import { rangePools } from '../member/runtime/poolKinds.ts';
 import type { Shell } from '../member/runtime/shell.ts';
 import type { HostTasks } from '../member/runtime/tasks.ts';
@@ -27,7 +26,7 @@ type HostScanner = HostTasks['kernel']['check'];
 
 /** Builds a host. `createTasks` must not read `parts.tasks`. */
 export async function assembleHost(
-  base: BaseParts,
+  base: Parts,
   bootId: string,
   createTasks: (parts: HostParts) => HostParts['tasks'],
 ): Promise<Result<HostParts>> {
@@ -49,6 +48,9 @@ export async function assembleHost(
   };
   const parts: HostParts = {
     ...base,
+    get blocks() {
+      return base.blocks;
+    },
     bootId,
     runDirectory: runDirectory.value,
     findings,
@@ -71,7 +73,7 @@ export async function assembleHost(
 }
 
 function openRunDirectory(
-  { options, log, name, state, shell, durable }: BaseParts,
+  { options, log, name, state, shell, durable }: Parts,
   bootId: string,
   pools: readonly Pool[],
   scanHost: HostScanner,

@@ -2,9 +2,7 @@
 
 import type { Result } from '@hedgerow/core';
 import { serveDnsNames } from '../dns/service.ts';
-import { memberTasks } from '../member/memberTasks.ts';
-import type { BaseParts } from '../member/runtime/assemble.ts';
-import type { HostParts } from '../member/runtime/parts.ts';
+import type { HostParts, Parts } from '../member/runtime/parts.ts';
 import type { HostTasks, TaskOrder, Tasks } from '../member/runtime/tasks.ts';
 import { watchHeldAddresses, watchOrphans } from '../migration/watchMigrations.ts';
 import { endRouting } from '../network/agent/routing.ts';
@@ -20,16 +18,12 @@ import { watchHost } from './tasks/watchHost.ts';
 import { watchKernel } from './tasks/watchKernel.ts';
 import { watchLan } from './tasks/watchLan.ts';
 
-/** Makes a host of the parts that all kinds share. A replica that already runs passes its tasks. */
-export function createHost(
-  base: BaseParts,
-  bootId: string,
-  running?: Tasks,
-): Promise<Result<HostParts>> {
-  return assembleHost(base, bootId, (parts) => {
-    const tasks = running ?? memberTasks(parts);
-    return { ...tasks, ...hostTasks(parts, tasks) };
-  });
+/** Makes a host of a member. */
+export function createHost(member: Parts, bootId: string): Promise<Result<HostParts>> {
+  return assembleHost(member, bootId, (parts) => ({
+    ...member.tasks,
+    ...hostTasks(parts, member.tasks),
+  }));
 }
 
 function hostTasks(parts: HostParts, { announcer, statusPublisher }: Tasks): HostTasks {

@@ -3,35 +3,35 @@
  * replica becomes a host without a restart, which would end its calls under way and cost the names a vote.
  */
 import { ok, type Result } from '@hedgerow/core';
-import type { Parts } from '../member/runtime/parts.ts';
+import type { HostParts, Parts } from '../member/runtime/parts.ts';
 import { rangePools } from '../member/runtime/poolKinds.ts';
 import type { Task } from '../member/runtime/tasks.ts';
 import { detach } from '../support/bugs.ts';
-import { chooseBootId } from './bootId.ts';
+import type { ContainerBlocks } from './blocks.ts';
+
+interface Containers {
+  readonly host: HostParts | undefined;
+  readonly blocks: ContainerBlocks;
+  openHost(hasRun: boolean): Promise<Result<void>>;
+}
 
 /** Creates the task. If it fails, the status reports the unserved pool, and the next start tries again. */
-export function serveLaterPools(parts: Parts): Task {
-  const { library, options, events, shell, log } = parts;
-  if (parts.host || library !== 'replica' || options.runDir === undefined) return {};
+export function serveLaterPools(parts: Parts, containers: Containers): Task {
+  const { library, options, events, log } = parts;
+  if (library !== 'replica' || options.runDir === undefined) return {};
   let hostTasks: readonly Task[] = [];
 
   async function becomeHost(): Promise<Result<void>> {
-    const { createHost } = await import('./createHost.ts');
-    const bootId = shell.isStopped ? ok(undefined) : chooseBootId(parts, true);
-    if (!bootId.ok) return bootId;
-    if (bootId.value === undefined) return ok(undefined);
-    const created = await createHost(parts, bootId.value, parts.tasks);
-    if (!created.ok) return created;
-    const host = created.value;
-    if (shell.isStopped) return ok(host.runDirectory.stop());
-    Object.defineProperties(parts, Object.getOwnPropertyDescriptors(host));
+    const opened = await containers.openHost(true);
+    const { host } = containers;
+    if (host === undefined || parts.shell.isStopped) return opened;
     // Each block opens only after a scan for addresses that are live without a claim.
     host.tasks.kernel.start?.();
     const { beforeReducer, afterReducer } = host.tasks.order();
     hostTasks = [...beforeReducer, ...afterReducer];
     for (const task of hostTasks) task.start?.();
     host.poolFiles.write();
-    host.tasks.effects.openBlocks();
+    containers.blocks.performUnanswered();
     return ok(undefined);
   }
 

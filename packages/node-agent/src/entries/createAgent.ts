@@ -7,7 +7,7 @@ import type { ApiServer } from '../api/server.ts';
 import type { Agent, AgentOptions } from '../contract/agent.ts';
 import { createEventBuffer } from '../member/runtime/eventBuffer.ts';
 import type { LibraryRole } from '../member/runtime/parts.ts';
-import type { startAgent } from '../member/startMember.ts';
+import type { StartedMember } from '../member/startMember.ts';
 import { mkdirDurably } from '../support/disk.ts';
 import { fileErrorText } from '../support/fileErrorText.ts';
 import { nextTurn } from '../support/turns.ts';
@@ -24,12 +24,13 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
 
 /** Like `createAgent`, for any kind of agent. @internal */
 export async function startWithServers(
-  ...[options, role, checkState]: Parameters<typeof startAgent>
-): ReturnType<typeof startAgent> {
+  options: AgentOptions,
+  role?: LibraryRole,
+): Promise<Result<StartedMember>> {
   // Load the agent on demand. It is most of the library's code, so a static import would stall the program longer.
-  const loaded = await import('../member/startMember.ts');
+  const { startAgent } = await import('./startAgent.ts');
   await nextTurn();
-  const started = await loaded.startAgent(options, role, checkState);
+  const started = await startAgent(options, role);
   if (!started.ok) return started;
   const served = await withServers(started.value.agent, options, role);
   return served.ok ? ok({ ...started.value, agent: served.value }) : served;

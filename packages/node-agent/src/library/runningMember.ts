@@ -35,14 +35,16 @@ export async function startMember(
 ): Promise<Result<RunningMember>> {
   await nextTurn();
   const { stateDir, peers = [], log } = options;
-  const started = await startWithServers(options, role, (state) =>
-    checkMembership(state, stateDir, role, invitation),
-  );
+  const started = await startWithServers(options, {
+    ...role,
+    checkState: (state) => checkMembership(state, stateDir, role, invitation),
+  });
   if (!started.ok) return started;
-  const { agent, genesis, notes, ranges } = started.value;
+  const { agent, parts } = started.value;
+  const { store } = parts.state;
   agent.on('failed', (error) => warnOfFailure(log, role, error));
   if (invitation !== undefined) detach(agent.reconnect(invitation.token));
-  return ok({ agent, membership: { stateDir, genesis, peers }, notes, log, ranges });
+  return ok({ agent, membership: { stateDir, genesis: store.identity.genesis, peers }, notes: store, log, ranges: parts.ranges });
 }
 
 function warnOfFailure(log: Log | undefined, { kind }: LibraryRole, { stack = '' }: Error): void {

@@ -1,4 +1,3 @@
-export { acceptContainerRestart } from '../containers/containerNode.ts';
 export { openLossHandler } from '../containers/openLoss.ts';
 export type { Agent, AgentEvents, AgentOptions } from '../contract/agent.ts';
 export type { Log } from '../contract/log.ts';
@@ -22,5 +21,4 @@ export {
   liveHolders,
 } from './setup/rejoin.ts';
 export { archiveMember, finishStateReplacement } from './setup/storedMember.ts';
-export { createAgent } from './startMember.ts';
 export { authorityKeyPath } from './store/index.ts';

@@ -1,7 +1,6 @@
 /** The tasks of every kind of agent, and the order in which all tasks start and stop. */
 
 import { createDurableTask } from '../containers/durable/task.ts';
-import { markRunDir } from '../containers/tasks/markRunDir.ts';
 import { compareArchives } from '../ipam/names/compareArchives.ts';
 import { replicateNames } from '../ipam/names/replicate.ts';
 import { watchDuplicates } from './addresses/watchDuplicates.ts';
@@ -38,23 +37,19 @@ export function memberTasks(parts: Parts): Tasks {
   };
 }
 
-/** Starts every task but `kernel`, which runs for as long as the shell. Returns the function that stops them. */
+/** Starts the tasks of the member and of its features. Returns the function that stops them. */
 export function startTasks(parts: Parts, startReducer: () => void): () => void {
   const { tasks } = parts;
-  const {
-    beforeReducer = [],
-    afterReducer = [],
-    lastToStop = [],
-  } = parts.host?.tasks.order() ?? {};
+  const ofFeatures = parts.features.map((feature) => feature.tasks?.() ?? {});
   const startOrder: readonly Task[] = [
-    ...beforeReducer,
+    ...ofFeatures.flatMap(({ beforeReducer = [] }) => beforeReducer),
     tasks.statusPublisher,
     tasks.requests,
     tasks.durable,
     replicateNames(parts, tasks),
     tasks.effects,
     { start: startReducer },
-    ...afterReducer,
+    ...ofFeatures.flatMap(({ afterReducer = [] }) => afterReducer),
     tasks.contacts,
     tasks.copies,
     tasks.draining,
@@ -68,10 +63,9 @@ export function startTasks(parts: Parts, startReducer: () => void): () => void {
     compareArchives(parts),
     watchSlowness(parts),
     watchMixedKinds(parts),
-    markRunDir(parts),
   ];
   for (const task of startOrder) task.start?.();
-  const last = [tasks.statusPublisher, ...lastToStop];
+  const last = [tasks.statusPublisher, ...ofFeatures.flatMap(({ lastToStop = [] }) => lastToStop)];
   return () => {
     for (const task of [...startOrder.filter((each) => !last.includes(each)), ...last])
       task.stop?.();

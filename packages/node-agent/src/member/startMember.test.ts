@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { must } from '@hedgerow/core';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Agent, AgentOptions } from '../contract/agent.ts';
+import { createAgent } from '../entries/startAgent.ts';
 import { initCluster } from './setup/initCluster.ts';
-import { createAgent } from './startMember.ts';
 import { openState } from './store/index.ts';
 
 let home = '';

@@ -46,9 +46,10 @@ export const agentCommand: CommandSpec = {
     await nextTurn();
     await import('../../member/store/index.ts');
     await nextTurn();
-    const [{ acceptContainerRestart, createAgent }, { clearSocket }, { createLog }] =
+    const [{ createAgent }, { acceptContainerRestart }, { clearSocket }, { createLog }] =
       await Promise.all([
-        import('../../member/index.ts'),
+        import('../../entries/startAgent.ts'),
+        import('../../containers/containerNode.ts'),
         import('../../api/socket.ts'),
         import('../createLog.ts'),
       ]);

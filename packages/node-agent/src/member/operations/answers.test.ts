@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { must, ok } from '@hedgerow/core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Agent } from '../../contract/agent.ts';
+import { createAgent } from '../../entries/startAgent.ts';
 import { decodeToken } from '../identity/token/index.ts';
 import { initCluster } from '../setup/initCluster.ts';
-import { createAgent } from '../startMember.ts';
 
 let home = '';
 let agent: Agent;

@@ -3,6 +3,7 @@ import { must, ok } from '@hedgerow/core';
 import { createNode, type Input } from '@hedgerow/core/internal/cluster';
 import { firstEstate } from '@hedgerow/core/internal/estate';
 import { describe, expect, it } from 'vitest';
+import { noBlockUser } from '../feature.ts';
 import { checkNotLeft, onLeft } from '../runtime/memberEnd.ts';
 import type { Parts } from '../runtime/parts.ts';
 import {
@@ -69,6 +70,8 @@ function node(gone: readonly string[] = []) {
       dispatch: (input: Input) => told.push(input),
     },
     events: new EventEmitter(),
+    features: [],
+    blocks: noBlockUser,
     departures: { forgets: new Map(), leaveState: 'no' },
     sharedNames: { status: () => undefined, leave: (proceed?: () => void) => proceed?.() },
     durable: { bound: new Map(), pending: new Map() },
@@ -149,9 +152,9 @@ describe('leaving', () => {
     expect([...alone.told, ...suspect.told]).toEqual([]);
   });
 
-  it('ends with the left event, after which the node may not start again', () => {
+  it('ends with the left event, after which the node may not start again', async () => {
     const { parts } = node();
-    expect(checkNotLeft(parts)).toEqual(ok(undefined));
+    expect(await checkNotLeft(parts)).toEqual(ok(undefined));
     let left = 0;
     parts.events.on('left', () => {
       left += 1;
@@ -159,7 +162,7 @@ describe('leaving', () => {
     onLeft(parts);
     expect(left).toBe(1);
     expect(leaveReport(parts)).toEqual({ state: 'left', waiting: [] });
-    expect(checkNotLeft(parts)).toMatchObject({ error: { code: 'left' } });
+    expect(await checkNotLeft(parts)).toMatchObject({ error: { code: 'left' } });
   });
 
   it('resumes after a restart', () => {

@@ -72,6 +72,8 @@ export function agentHandle(
     stop: stopOnce,
     [Symbol.asyncDispose]: stopOnce,
   };
+  for (const feature of parts.features)
+    Object.assign(agent, feature.methods?.(stopController.signal, { ...agent }));
   return agent;
 }
 

@@ -8,9 +8,9 @@ import { type Pool, parsePoolSpec } from '@hedgerow/core/internal/pool';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import type { Agent } from '../../contract/agent.ts';
 import type { PoolReport } from '../../contract/pools.ts';
+import { createAgent } from '../../entries/startAgent.ts';
 import { createKey, loadAuthorityKey, signerOf } from '../identity/keys/index.ts';
 import { initCluster } from '../setup/initCluster.ts';
-import { createAgent } from '../startMember.ts';
 
 let home = '';
 let agent: Agent;

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { must } from '@hedgerow/core';
 import { bytesOf } from '@hedgerow/core/internal/replica';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { containers } from '../../containers/feature.ts';
 import { effectiveCooldownMs, runLocation } from '../../containers/locations.ts';
 import { initCluster } from '../setup/initCluster.ts';
 import { openParts } from '../startMember.ts';
@@ -28,8 +29,8 @@ afterEach(() => {
 async function assembled(): Promise<HostParts> {
   const places = { stateDir: join(home, 'state'), runDir: join(home, 'run') };
   return must(
-    await openParts({ ...places, bootId, listen: [], name: 'alder' }, state),
-  ) as HostParts;
+    await openParts({ ...places, bootId, listen: [], name: 'alder' }, state, [containers()]),
+  ).host as HostParts;
 }
 
 it('an assembled agent opens no block, relays no gossip and does not listen before it starts', async () => {

@@ -12,6 +12,7 @@ import { type Log, silentLog } from '../../contract/log.ts';
 import { SharedNames } from '../../ipam/names/nameLog.ts';
 import { GuestTracker } from '../admission/access.ts';
 import { createMemberPoll, PreSharedKeys } from '../admission/preSharedKeys.ts';
+import { noBlockUser } from '../feature.ts';
 import { signerOf, verify } from '../identity/keys/index.ts';
 import { Journal } from '../journal/journal.ts';
 import { nodeName } from '../machine/announcement.ts';
@@ -24,21 +25,19 @@ import {
 import { VerifiedVoteCache } from './checkedVotes.ts';
 import { loadNamedRanges } from './namedRanges.ts';
 import { openTransport } from './network.ts';
-import type { MemberParts, Parts, PortSharing, StoredNode } from './parts.ts';
+import type { Parts, PortSharing, StoredNode } from './parts.ts';
 import { type Signatures, withRecentSignatures } from './recentSignatures.ts';
 import { Shell } from './shell.ts';
 import { createDeferredStore, openReplicatedSet, storedGenesis } from './storedSet.ts';
 import { emptyReports } from './taskReports.ts';
 
-/** The parts of any kind of agent that do not depend on its kind. */
-export type BaseParts = Omit<MemberParts, 'pools' | 'tasks'>;
-
-/** Builds the parts that all kinds share. Nothing runs yet, and `parts` is called only later. */
-export async function assembleBase(
+/** Builds the parts of a member, without features. Nothing runs yet. */
+export async function assembleParts(
   node: StoredNode,
   polls: PortSharing['polls'],
-  parts: () => Parts,
-): Promise<Result<BaseParts>> {
+  createTasks: (parts: Parts) => Parts['tasks'],
+): Promise<Result<Parts>> {
+  const parts = (): Parts => assembled;
   const { log, env, shell } = node;
   const sharedNames = await SharedNames.open(node);
   if (!sharedNames.ok) return sharedNames;
@@ -49,7 +48,7 @@ export async function assembleBase(
     preSharedKeys: preSharedKeys.value,
   };
   const transport = await openTransport({ ...node, ...accessControl, polls }, parts);
-  return ok({
+  const assembled: Parts = {
     ...node,
     ...accessControl,
     transport,
@@ -61,7 +60,17 @@ export async function assembleBase(
     departures: { forgets: new Map(), leaveState: 'no' },
     failedChecks: new Map(),
     reports: emptyReports(),
-  });
+    features: [],
+    blocks: noBlockUser,
+    get pools() {
+      return assembled.host?.pools ?? [];
+    },
+    get tasks() {
+      return tasks;
+    },
+  };
+  const tasks = createTasks(assembled);
+  return ok(assembled);
 }
 
 /** Loads the replicated set and the register, and creates the reducer. */

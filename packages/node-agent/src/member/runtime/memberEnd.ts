@@ -1,6 +1,6 @@
 /** Records that this member left, was forgotten or was revoked, so that later starts and commands know it. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { type Alarm, stillUsed } from '@hedgerow/core/internal/cluster';
+import type { Alarm } from '@hedgerow/core/internal/cluster';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
 import { detach } from '../../support/bugs.ts';
 import type { OpenedState } from '../store/index.ts';
@@ -19,27 +19,16 @@ export function stopReason({ departures }: Pick<Parts, 'departures'>): string | 
   return departures.leaveState === 'left' ? hasLeftMessage : undefined;
 }
 
-/**
- * Refuses to start a member that has left. Closes any blocks that remain in the run directory, and tells plugins why.
- * Code: `left`.
- */
-export function checkNotLeft(parts: Pick<Parts, 'state' | 'host' | 'pools'>): Result<void> {
-  const { state, host } = parts;
-  const hasLeftNote = state.store.note(hasLeftNoteName);
+/** Refuses to start a member that has left, and closes any blocks that remain. Code: `left`. */
+export async function checkNotLeft(
+  parts: Pick<Parts, 'state' | 'blocks' | 'features'>,
+): Promise<Result<void>> {
+  const hasLeftNote = parts.state.store.note(hasLeftNoteName);
   if (!hasLeftNote.ok) return hasLeftNote;
   if (hasLeftNote.value === undefined) return ok(undefined);
-  if (host === undefined) return refuse('left', hasLeftMessage);
-  const { runDirectory } = host;
-  const found = runDirectory.discoverBlocks();
-  if (!found.ok) return found;
-  const blocks = found.value;
-  for (const block of blocks) runDirectory.close(block);
-  const inUseText = stillUsed(blocks, true);
-  const message = inUseText === '' ? hasLeftMessage : `${hasLeftMessage} ${inUseText}.`;
-  const pools = Object.fromEntries(parts.pools.map(({ name }) => [name, { reason: message }]));
-  const hasNoProblems = runDirectory.problems().length === 0;
-  runDirectory.setReadiness({ ready: false, confirmed: hasNoProblems, reasons: [message], pools });
-  return refuse('left', message);
+  const message = parts.blocks.closeAll(hasLeftMessage);
+  for (const feature of parts.features) await feature.onLeft?.();
+  return message.ok ? refuse('left', message.value) : message;
 }
 
 /** How a membership ended. */
@@ -71,18 +60,18 @@ export function readMembershipEnd({
   return left.ok ? ok(left.value === undefined ? undefined : 'left') : left;
 }
 
-/** Records that this node has left, removes its routes, and emits `left`. */
+/** Records that this node has left, tells its features, and emits `left`. */
 export function onLeft({
   departures,
   events,
   state,
   log,
-  host,
-}: Pick<Parts, 'departures' | 'events' | 'state' | 'log' | 'host'>): void {
+  features,
+}: Pick<Parts, 'departures' | 'events' | 'state' | 'log' | 'features'>): void {
   const noteResult = state.store.putNotes({ [hasLeftNoteName]: 'yes' });
   if (!noteResult.ok)
     log.warn({ problem: noteResult.error.message }, 'cannot record that this host left');
   departures.leaveState = 'left';
-  detach(host?.routes?.remove());
+  for (const feature of features) detach(feature.onLeft?.());
   events.emit('left');
 }

@@ -1,8 +1,8 @@
 /** Connects the transport to the rest of the agent. */
 
+import type { BlockStock } from '@hedgerow/core/internal/claims';
 import { isLargeCluster, type Message } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
-import type { RunDirectory } from '../../containers/rundir/index.ts';
 import type { AgentOptions } from '../../contract/agent.ts';
 import { detach } from '../../support/bugs.ts';
 import { createPublishLimitCheck, sendRevocation } from '../admission/access.ts';
@@ -63,15 +63,12 @@ export async function openTransport(
         detach(sendRevocation(env, transport, peer));
         if (preSharedKeys.encodedRing !== undefined)
           transport.sendKeys(preSharedKeys.encodedRing, peer);
-        parts().host?.routes?.update();
-        parts().host?.tunnel?.connected(peer);
-        parts().host?.tasks.dns.connected(peer);
+        for (const feature of parts().features) feature.connected?.(peer);
       },
       onDisconnected: (peer, isSilent) => {
         guests.disconnected(peer);
-        parts().ranges?.transfers.disconnected(peer);
         shell.dispatch({ type: 'disconnected', peer, isSilent });
-        parts().host?.tasks.dns.disconnected();
+        for (const feature of parts().features) feature.disconnected?.(peer);
       },
       onNameLog: (from, frame) => parts().sharedNames.receive(from, frame),
       onDialFault: (fault) => reportDialFault(parts(), fault),
@@ -93,7 +90,7 @@ export async function openTransport(
 }
 
 function dispatchMessage(parts: Parts, from: MemberId, message: Message): void {
-  const { host, ranges, shell } = parts;
+  const { ranges, shell } = parts;
   ranges?.transfers.received(from, message);
   const input = { type: 'message', from, message } as const;
   const dispatch = (): void => {
@@ -101,8 +98,9 @@ function dispatchMessage(parts: Parts, from: MemberId, message: Message): void {
     const blocks = requestedBlockUsage(message, parts);
     shell.dispatch(blocks === undefined ? input : { ...input, blocks });
   };
-  // Scan the host before answering a request for space, so that no block with a live address is granted.
-  if (host && message.type === 'request') detach(host.tasks.kernel.check(true).then(dispatch));
+  // Scan before answering a request for space, so that no block with a live address is granted.
+  const scan = message.type === 'request' ? parts.blocks.scan(true) : undefined;
+  if (scan) detach(scan.then(dispatch));
   else dispatch();
 }
 
@@ -145,13 +143,14 @@ function requestHandlers(
  */
 function requestedBlockUsage(
   message: Message,
-  { shell, host }: Parts,
-): ReturnType<RunDirectory['countFree']> | undefined {
+  { shell, blocks }: Parts,
+): readonly BlockStock[] | undefined {
   if (!('pool' in message) || !shell.state.pools.has(message.pool)) return undefined;
-  const countFree: RunDirectory['countFree'] = host?.runDirectory.countFree ?? (() => []);
-  if (message.type === 'survey') return countFree(message.pool, message.excluded);
+  if (message.type === 'survey') return blocks.countFree(message.pool, message.excluded);
   const isRequested = message.type === 'request' && message.isRequested === true;
-  return isRequested && message.block ? countFree(message.pool, [], message.block) : undefined;
+  return isRequested && message.block
+    ? blocks.countFree(message.pool, [], message.block)
+    : undefined;
 }
 
 /** How long a revoked member stays connected, so that it can receive its revocation. */

@@ -1,6 +1,7 @@
 /** The parts of a running agent, which its operations, status reports and tasks share. */
 
 import type { EventEmitter } from 'node:events';
+import type { Result } from '@hedgerow/core';
 import type { Address } from '@hedgerow/core/address';
 import type { ClusterEvent, Env, Waiting } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
@@ -21,6 +22,7 @@ import type { announcedEndpoints } from '../../network/tunnel/endpoint.ts';
 import type { OwnRanges } from '../../ranges/ownRanges.ts';
 import type { GuestTracker } from '../admission/access.ts';
 import type { MemberPoll, PreSharedKeys } from '../admission/preSharedKeys.ts';
+import type { BlockUser, Feature } from '../feature.ts';
 import type { Journal } from '../journal/journal.ts';
 import type { OpenedState } from '../store/index.ts';
 import type { Transport } from '../transport/index.ts';
@@ -62,23 +64,17 @@ export interface PortSharing {
   /** Frees the port. The agent calls it just before it listens, so that the port never seems unused. */
   readonly release?: (() => Promise<void>) | undefined;
   readonly polls?: PollService | undefined;
+  /** Refuses a state directory before anything in it changes. */
+  readonly checkState?: (state: OpenedState) => Result<void>;
 }
 
-/** All parts of an agent. Only a host inspects or changes its machine, and only a peer has ranges. */
-export type Parts = HostParts | ReplicaParts | PeerParts;
-
-interface ReplicaParts extends MemberParts {
-  readonly host?: undefined;
-  readonly ranges?: undefined;
-}
-
-interface PeerParts extends MemberParts {
-  readonly host?: undefined;
-  readonly ranges: OwnRanges;
-}
-
-/** The parts that every kind of agent has. */
-export interface MemberParts extends StoredNode {
+/** The parts of a running member. */
+export interface Parts extends StoredNode {
+  readonly features: Feature[];
+  /** The feature that uses this member's blocks. */
+  blocks: BlockUser;
+  host?: HostParts | undefined;
+  ranges?: OwnRanges | undefined;
   /** The current pools whose containers this agent serves; see also `poolKinds.ts`. An authority may change them at any time. */
   readonly pools: readonly Pool[];
   readonly transport: Transport;
@@ -99,10 +95,9 @@ export interface MemberParts extends StoredNode {
 }
 
 /** The parts of an agent that serves containers. `createHost.ts` builds them, and no other kind loads their code. */
-export interface HostParts extends MemberParts {
+export interface HostParts extends Parts {
   /** These same parts. Code for all kinds reaches the machine only through this field. */
   readonly host: HostParts;
-  readonly ranges?: undefined;
   readonly bootId: string;
   readonly runDirectory: RunDirectory;
   readonly routeMode: RouteMode;

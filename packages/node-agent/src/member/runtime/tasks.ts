@@ -50,10 +50,7 @@ export interface Tasks {
   };
   /** See `Agent.findDuplicates`. */
   readonly duplicates: Task & { compareAll(): Promise<DuplicateReport> };
-  readonly effects: Task & {
-    /** Opens the blocks that the reducer requested before this replica became a host. */
-    openBlocks(): void;
-  };
+  readonly effects: Task;
   readonly announcer: Task & {
     /** Announces the feature level and the tunnel key, if a change of the replicated set has made them due. */
     announceLevels(): void;

@@ -14,7 +14,7 @@ import { noPoolForZoneWarnings } from './zones.ts';
 
 type Dependencies = Pick<
   Parts,
-  'env' | 'host' | 'library' | 'options' | 'pools' | 'reports' | 'shell'
+  'env' | 'features' | 'host' | 'library' | 'options' | 'pools' | 'reports' | 'shell'
 >;
 
 /**
@@ -30,6 +30,7 @@ export function noticeFields(
   const notices = [
     ...(parts.reports.forgottenHosts ?? []),
     ...(parts.host ? parts.reports.hostWarnings : lostStateWarnings(parts)),
+    ...parts.features.flatMap((feature) => feature.warnings?.(isFullStatus) ?? []),
     ...(parts.reports.dnsWarnings ?? []),
     ...rewordRemedies(parts, parts.reports.copyWarnings ?? []),
     ...(parts.host?.findings.foreign.warnings ?? []),

@@ -71,6 +71,7 @@ function node({
     runDirectory: { hasExpired: () => false, problems: () => [] },
     routeProblems: () => [],
     failedChecks: new Map(),
+    features: [],
     findings: {
       addresses: [],
       localNetwork: { routers: [] },

@@ -55,6 +55,7 @@ export type StatusSources = Pick<
   Parts,
   | 'failedChecks'
   | 'env'
+  | 'features'
   | 'host'
   | 'library'
   | 'ranges'
@@ -81,6 +82,7 @@ function collectAlarms(
     ...(parts.reports.failedVotes ?? []),
     ...otherClusterAlarms(dials),
     ...alarmsForNames(parts),
+    ...parts.features.flatMap((feature) => feature.alarms?.() ?? []),
   ].map(({ member, countsLive, ...each }) => withAdvice(parts, 'alarm', each));
 }
 
@@ -100,9 +102,10 @@ export function statusOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>
     ...waitingForHoldDowns(node),
     ...waitingForDials(dials, isLastMember(parts)),
     ...(host ? waitingForMachine(host) : waitingForRunDirectory(parts)),
+    ...parts.features.flatMap((feature) => feature.waiting?.() ?? []),
     ...parts.failedChecks.values(),
   ];
-  return {
+  const status: Status = {
     member: node.member,
     name,
     cluster: genesis.cluster,
@@ -133,6 +136,7 @@ export function statusOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>
     ...(host?.runDirectory.hasExpired() && { areBlocksExpired: true }),
     ...(foreignReports.length === 0 ? {} : { foreign: foreignReports }),
   };
+  return parts.features.reduce((each, feature) => feature.extendStatus?.(each) ?? each, status);
 }
 
 /**

@@ -1,18 +1,16 @@
-/** Performs the reducer's effects on the database, the network and the run directory. */
+/** Performs the reducer's effects on the database, the network and the blocks. */
 
-import { refuse } from '@hedgerow/core';
 import type { BlockUsage, ClusterEvent } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { recordId, type SignedRecord } from '@hedgerow/core/internal/entries';
 import { bytesOf, isRetired } from '@hedgerow/core/internal/replica';
-import { isNeverHost } from '../../containers/bootId.ts';
 import { detach } from '../../support/bugs.ts';
 import { type DepartureDeps, onForgotten, resumeLeave } from '../operations/departures.ts';
 import { pruneTokens } from '../operations/tokens.ts';
 import { alarmFor } from '../runtime/audience.ts';
 import { onLeft, recordMembershipEnd } from '../runtime/memberEnd.ts';
 import { updateTransportPeers } from '../runtime/network.ts';
-import type { HostParts, Parts } from '../runtime/parts.ts';
+import type { Parts } from '../runtime/parts.ts';
 import type { ShellPorts, StoragePorts } from '../runtime/shell.ts';
 import type { BlockEffect, Tasks } from '../runtime/tasks.ts';
 import { type StartInput, storeOfflineBlocks } from '../setup/start.ts';
@@ -22,7 +20,15 @@ import { type FailedVotes, watchFailedVotes } from './failedVotes.ts';
 type Dependencies = DepartureDeps &
   Pick<
     Parts,
-    'compact' | 'guests' | 'journal' | 'deferredStore' | 'preSharedKeys' | 'evictUpdate' | 'votes'
+    | 'blocks'
+    | 'features'
+    | 'compact'
+    | 'guests'
+    | 'journal'
+    | 'deferredStore'
+    | 'preSharedKeys'
+    | 'evictUpdate'
+    | 'votes'
   >;
 
 /** The other tasks that effects call. */
@@ -31,39 +37,16 @@ type TaskDependencies = Pick<
   'announcer' | 'copies' | 'draining' | 'durable' | 'statusPublisher'
 >;
 
-const unpublishedFenceText =
-  'the migration fence must first be written to the run directory, which is not writable';
-
-/**
- * Writes the fence to the pool files if they lack it, and returns true if they have it now. Until then the `persist`
- * effect fails, so that this node cannot confirm a fence that its plugins do not know.
- */
-function publishFence({ poolFiles }: HostParts): boolean {
-  if (!poolFiles.isFencePublished()) poolFiles.write();
-  return poolFiles.isFencePublished();
-}
-
 /** Creates the task that performs the reducer's effects. Once it starts, the shell processes its queued inputs. */
 export function runEffects(parts: Dependencies, tasks: TaskDependencies): Tasks['effects'] {
   const failedVotes = watchFailedVotes(parts);
-  /** The latest effect on each block that no run directory has answered. */
-  const unanswered = new Map<string, BlockEffect>();
   function block(effect: BlockEffect): void {
-    const { host, ranges, shell } = parts;
-    // A leaving host must tell the reducer that its bridges no longer hold their ranges.
-    if (host && (shell.state.isLeaving || !host.poolFiles.isComplete())) host.poolFiles.write();
-    // Tell plugins when the offline blocks expire, before any such block is published.
-    if (shell.state.offline?.untilMs !== undefined) tasks.statusPublisher.publishNow();
-    if (host) return runBlockEffect(host, effect);
-    const { pool, prefix } = effect;
-    unanswered.delete(prefix);
-    const type = ranges ? ranges.outcomeOf(effect) : replicaOutcomeOf(parts, effect);
-    if (type) queueMicrotask(() => shell.dispatch({ type, pool, prefix }));
-    else if (!isNeverHost(parts)) unanswered.set(prefix, effect);
+    // Report when the offline blocks expire, before any such block opens.
+    if (parts.shell.state.offline?.untilMs !== undefined) tasks.statusPublisher.publishNow();
+    parts.blocks.perform(effect);
   }
   return {
     start: () => parts.shell.connect({ ...createShellPorts(parts, tasks, failedVotes), block }),
-    openBlocks: () => unanswered.forEach(block),
     stop: failedVotes.stop,
   };
 }
@@ -72,8 +55,9 @@ function storagePorts(parts: Dependencies, failedVotes: FailedVotes): StoragePor
   const { state, deferredStore, log } = parts;
   return {
     persist: ({ register, update }) => {
-      if (parts.host && !publishFence(parts.host))
-        return refuse('run-directory', unpublishedFenceText);
+      // The fence comes first, so that this node cannot confirm one that its allocators do not know.
+      const fenced = parts.blocks.publishFences();
+      if (!fenced.ok) return fenced;
       const ownUpdates = update === undefined ? [] : [bytesOf(update)];
       // Store the queued updates of other members in the same transaction, because the register may depend on them.
       const stored = deferredStore.storeWith((queued) =>
@@ -149,7 +133,6 @@ function createShellPorts(
     event: (event) => {
       // The alarm may have closed the blocks, so plugins need the reason immediately.
       if (event.type === 'alarm') statusPublisher.publishNow();
-      if (event.type === 'names') parts.host?.tasks.names.changed();
       if (event.type === 'checkpoint') {
         // Prune in a later turn of the event loop, because adopting has already made this one long.
         setTimeout(pruneWhenIdle).unref();
@@ -157,6 +140,7 @@ function createShellPorts(
         log.info({ generation, id, isRecomputed: isChecked }, 'took a checkpoint');
       }
       onEvent(parts, tasks, event);
+      for (const feature of parts.features) feature.onEvent?.(event);
     },
     idle: (isRoutine) => {
       // Prune only now that no input is queued. Before that, an update may be stored but not yet in the replicated set,
@@ -166,13 +150,11 @@ function createShellPorts(
       // No plugin reads the status of a peer, and `onIdle` wakes its program.
       if (isRoutine || parts.ranges) statusPublisher.publishLater();
       else statusPublisher.publishSoon();
-      parts.host?.tasks.hints.check();
       tasks.durable.check();
       tasks.copies.check();
       tasks.announcer.announceLevels();
       tasks.announcer.announceRanges();
-      parts.ranges?.onIdle();
-      parts.host?.routes?.onIdle();
+      for (const feature of parts.features) feature.onIdle?.();
     },
     fail: (error) => {
       log.error(
@@ -190,35 +172,26 @@ function unvoidedRecordFilter({ env }: Dependencies): (record: SignedRecord) => 
 }
 
 function onEvent(parts: Dependencies, tasks: TaskDependencies, event: ClusterEvent): void {
-  const { events, journal, host } = parts;
+  const { events, journal, blocks } = parts;
   switch (event.type) {
     case 'ownership':
       journal.queueRecords(event.records.filter(unvoidedRecordFilter(parts)), (member) =>
         withMemberNames(parts, member),
       );
       events.emit('ownership', event.records);
-      // Scan the host when space arrives, because containers of an earlier member of this machine may use it.
-      if (event.records.some(({ body }) => body.owner === parts.state.key.member))
-        detach(host?.tasks.kernel.check(true));
-      host?.routes?.update();
       return;
     case 'members':
       events.emit('members', event.members);
       updateTransportPeers(parts);
-      host?.routes?.update();
       return;
     case 'pools':
-      // Write the files first, so that plugins stop allocating newly excluded addresses before the change is reported.
-      host?.poolFiles.write();
+      // Allocators must stop using newly excluded addresses before the change is reported.
+      blocks.publishPools();
       journal.logPools(event.pools);
       events.emit('pools', event.pools);
-      host?.routes?.update();
       return;
     case 'fences':
-      host?.poolFiles.write();
-      host?.tasks.orphans.changed();
-      // Inspect the host again, because migrations decide which overlaps with its networks are expected.
-      return host?.tasks.host.check();
+      return blocks.publishPools();
     case 'alarm':
       recordMembershipEnd(parts, event.alarm);
       events.emit('alarm', alarmFor(parts, event.alarm));
@@ -244,26 +217,6 @@ export function startReducer(
 ): void {
   updateTransportPeers(parts);
   parts.shell.dispatch({ ...start, isLeaving: resumeLeave(parts), found });
-}
-
-/** Performs an effect on a block in the run directory. */
-function runBlockEffect({ runDirectory, tasks }: HostParts, effect: BlockEffect): void {
-  if (effect.type === 'withdrawBlock') return runDirectory.withdraw(effect);
-  if (effect.type === 'closeBlock') return runDirectory.close(effect);
-  const goal = effect.type === 'publishBlock' ? 'publish' : 'reopen';
-  tasks.lan.openAfterScans(effect, runDirectory.defer(goal, effect));
-}
-
-/**
- * A replica allocates from no block. One that never will reports its blocks as open, or the reducer would keep replacing
- * them and use up the pool.
- */
-function replicaOutcomeOf(
-  parts: Dependencies,
-  { type }: BlockEffect,
-): 'published' | 'withdrawn' | undefined {
-  if (type === 'withdrawBlock') return 'withdrawn';
-  return type !== 'closeBlock' && isNeverHost(parts) ? 'published' : undefined;
 }
 
 /** After a checkpoint, drops what the agent kept about the history that it replaces. */

@@ -1,5 +1,6 @@
 /** The exchanges with other members that bypass the reducer. */
 
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import * as z from 'zod';
 import { answerScanRequest } from '../../migration/migratingMembers.ts';
 import { answerQuery, decode } from '../addresses/addressQueries.ts';
@@ -26,9 +27,8 @@ export function answerRequests(parts: Parts, tasks: LeaveTasks): Tasks['requests
         routes: () => encodeOwnRoutes(parts),
         health: () => encodeOwnHealth(parts),
         query: async (question, from) =>
-          (parts.host
-            ? parts.host.tasks.dns.answer(question, from)
-            : answerWithoutNames(question)) ??
+          answerOfFeatures(parts, question, from) ??
+          answerWithoutNames(question) ??
           answerPoolQuestion(parts, question) ??
           answerQuery(parts, question),
         scan: () => answerScanRequest(parts),
@@ -37,6 +37,18 @@ export function answerRequests(parts: Parts, tasks: LeaveTasks): Tasks['requests
       };
     },
   };
+}
+
+function answerOfFeatures(
+  parts: Parts,
+  question: Uint8Array,
+  from: MemberId,
+): Uint8Array | undefined {
+  for (const feature of parts.features) {
+    const answer = feature.answer?.(question, from);
+    if (answer !== undefined) return answer;
+  }
+  return undefined;
 }
 
 const dnsQuestionSchema = z.object({ type: z.enum(['names', 'changed']) });

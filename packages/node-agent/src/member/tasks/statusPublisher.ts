@@ -38,6 +38,7 @@ export function createStatusPublisher(parts: Parts): Tasks['statusPublisher'] {
     const status = statusOf(parts, changedMembers);
     parts.host?.runDirectory.setReadiness(readinessOf(parts, status));
     parts.ranges?.notify();
+    for (const feature of parts.features) feature.onStatus?.(status);
     emit(status);
     const waiting = withKnownHosts(status.waiting, parts.env.replica.members);
     parts.journal.logChanges({ ...status, waiting }, parts.env.nowMs, changedMembers);

@@ -9,8 +9,9 @@ import { encodeEntry, signAddition } from '@hedgerow/core/internal/entries';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type Allocator, openAllocator } from '../../containers/allocator/index.ts';
 import { silentLog } from '../../contract/log.ts';
+import { createAgent } from '../../entries/startAgent.ts';
 import { loadAuthorityKey, signerOf } from '../../member/identity/keys/index.ts';
-import { type Agent, createAgent, initCluster } from '../../member/index.ts';
+import { type Agent, initCluster } from '../../member/index.ts';
 import { type Driver, startDriver } from './driver.ts';
 import { type Answer, callDriver, type FakeEngine, requestBodies, startEngine } from './testing.ts';
 

@@ -1,0 +1,94 @@
+/** Performs the member's calls on its blocks in the run directory. */
+import type { BlockStock } from '@hedgerow/core/internal/claims';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import type { Cidr } from '@hedgerow/core/address';
+import { type BlockUsage, stillUsed } from '@hedgerow/core/internal/cluster';
+import type { BlockUser } from '../member/feature.ts';
+import type { HostParts, Parts } from '../member/runtime/parts.ts';
+import type { BlockEffect } from '../member/runtime/tasks.ts';
+import { isNeverHost } from './bootId.ts';
+
+const unpublishedFenceText =
+  'the migration fence must first be written to the run directory, which is not writable';
+
+/** Without a run directory, no block has an allocation. */
+export class ContainerBlocks implements BlockUser {
+  readonly #parts: Parts;
+  readonly #host: () => HostParts | undefined;
+  /** The latest effect on each block that no run directory has answered. */
+  readonly #unanswered = new Map<string, BlockEffect>();
+
+  constructor(parts: Parts, host: () => HostParts | undefined) {
+    this.#parts = parts;
+    this.#host = host;
+  }
+
+  scan(mayReuse?: boolean): Promise<void> | undefined {
+    return this.#host()?.tasks.kernel.check(mayReuse);
+  }
+
+  discover(): Result<readonly BlockUsage[]> {
+    return this.#host()?.runDirectory.discoverBlocks() ?? ok([]);
+  }
+
+  perform(effect: BlockEffect): void {
+    const host = this.#host();
+    if (host === undefined) return this.#answerWithoutHost(effect);
+    const { shell, poolFiles, runDirectory, tasks } = host;
+    // A leaving host must tell the reducer that its bridges no longer hold their ranges.
+    if (shell.state.isLeaving || !poolFiles.isComplete()) poolFiles.write();
+    if (effect.type === 'withdrawBlock') return runDirectory.withdraw(effect);
+    if (effect.type === 'closeBlock') return runDirectory.close(effect);
+    const goal = effect.type === 'publishBlock' ? 'publish' : 'reopen';
+    tasks.lan.openAfterScans(effect, runDirectory.defer(goal, effect));
+  }
+
+  /** Opens the blocks that the reducer requested before the member had a run directory. */
+  performUnanswered(): void {
+    for (const effect of this.#unanswered.values()) this.perform(effect);
+    this.#unanswered.clear();
+  }
+
+  /** A member that will never have a run directory reports its blocks as open, or the reducer would keep replacing them and use up the pool. */
+  #answerWithoutHost(effect: BlockEffect): void {
+    const { type, pool, prefix } = effect;
+    const report = (outcome: 'published' | 'withdrawn'): void =>
+      queueMicrotask(() => this.#parts.shell.dispatch({ type: outcome, pool, prefix }));
+    this.#unanswered.delete(prefix);
+    if (type === 'withdrawBlock') report('withdrawn');
+    else if (!isNeverHost(this.#parts)) this.#unanswered.set(prefix, effect);
+    else if (type !== 'closeBlock') report('published');
+  }
+
+  publishFences(): Result<void> {
+    const poolFiles = this.#host()?.poolFiles;
+    if (poolFiles === undefined) return ok(undefined);
+    if (!poolFiles.isFencePublished()) poolFiles.write();
+    return poolFiles.isFencePublished()
+      ? ok(undefined)
+      : refuse('run-directory', unpublishedFenceText);
+  }
+
+  publishPools(): void {
+    this.#host()?.poolFiles.write();
+  }
+
+  countFree(pool: string, excluded: readonly Cidr[], block?: Cidr): readonly BlockStock[] {
+    return this.#host()?.runDirectory.countFree(pool, excluded, block) ?? [];
+  }
+
+  closeAll(reason: string): Result<string> {
+    const host = this.#host();
+    if (host === undefined) return ok(reason);
+    const { runDirectory } = host;
+    const found = runDirectory.discoverBlocks();
+    if (!found.ok) return found;
+    for (const block of found.value) runDirectory.close(block);
+    const inUseText = stillUsed(found.value, true);
+    const message = inUseText === '' ? reason : `${reason} ${inUseText}.`;
+    const pools = Object.fromEntries(host.pools.map(({ name }) => [name, { reason: message }]));
+    const confirmed = runDirectory.problems().length === 0;
+    runDirectory.setReadiness({ ready: false, confirmed, reasons: [message], pools });
+    return ok(message);
+  }
+}

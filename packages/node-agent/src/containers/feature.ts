@@ -1,0 +1,124 @@
+/**
+ * Serves the member's blocks to containers, through the run directory. A member without a run directory serves none, and
+ * never loads the code that inspects or changes its machine.
+ */
+import { ok, type Result } from '@hedgerow/core';
+import type { ClusterEvent } from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
+import type { Feature, FeatureTasks } from '../member/feature.ts';
+import type { HostParts, Parts } from '../member/runtime/parts.ts';
+import type { FeatureSpec } from '../member/startMember.ts';
+import { checkStateKind } from '../ranges/ownRanges.ts';
+import { detach } from '../support/bugs.ts';
+import { ContainerBlocks } from './blocks.ts';
+import { chooseBootId } from './bootId.ts';
+import { runLocation } from './locations.ts';
+import { stopAddTimings } from './rundir/addTimings.ts';
+import { serveLaterPools } from './serveLaterPools.ts';
+import { markRunDir } from './tasks/markRunDir.ts';
+
+/** The feature that serves containers. Codes: `state-kind`, `run-directory`, `bad-pool`. */
+export function containers(): FeatureSpec {
+  return {
+    checkState: ({ store }, { stateDir }, hasRun) => checkStateKind(stateDir, false, store, hasRun),
+    async open(parts, hasRun) {
+      const feature = new Containers(parts);
+      const opened = await feature.openHost(hasRun);
+      return opened.ok ? ok(feature) : opened;
+    },
+  };
+}
+
+/** The running feature. */
+export class Containers implements Feature {
+  readonly blocks: ContainerBlocks;
+  /** Undefined while the member has no run directory. */
+  host: HostParts | undefined;
+  readonly #parts: Parts;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+    this.blocks = new ContainerBlocks(parts, () => this.host);
+  }
+
+  /** Opens the run directory, if this member is to have one. */
+  async openHost(hasRun: boolean): Promise<Result<void>> {
+    const parts = this.#parts;
+    const bootId = chooseBootId(parts, hasRun);
+    if (!bootId.ok) return bootId;
+    if (bootId.value === undefined) return ok(undefined);
+    const { createHost } = await import('./createHost.ts');
+    if (parts.shell.isStopped) return ok(undefined);
+    const created = await createHost(parts, bootId.value);
+    if (!created.ok) return created;
+    if (parts.shell.isStopped) return ok(created.value.runDirectory.stop());
+    this.host = created.value;
+    parts.host = created.value;
+    return ok(undefined);
+  }
+
+  async prepare(): Promise<void> {
+    const { host } = this;
+    host?.tasks.kernel.start?.();
+    // Open no block before the pools have their blackholes. After a boot, containers would otherwise send clear text.
+    if (host?.tunnel?.key !== undefined) await host?.routes?.settled();
+  }
+
+  tasks(): FeatureTasks {
+    return (
+      this.host?.tasks.order() ?? {
+        beforeReducer: [serveLaterPools(this.#parts, this)],
+        afterReducer: [markRunDir(this.#parts)],
+      }
+    );
+  }
+
+  async close(reason: string | undefined): Promise<void> {
+    const { host } = this;
+    if (host === undefined) return;
+    host.tasks.kernel.stop?.();
+    host.runDirectory.stop(reason);
+    stopAddTimings(runLocation(host));
+    await host.routes?.stop();
+  }
+
+  async onLeft(): Promise<void> {
+    await this.host?.routes?.remove();
+  }
+
+  connected(peer: MemberId): void {
+    this.host?.routes?.update();
+    this.host?.tunnel?.connected(peer);
+    this.host?.tasks.dns.connected(peer);
+  }
+
+  disconnected(): void {
+    this.host?.tasks.dns.disconnected();
+  }
+
+  answer(question: Uint8Array, from: MemberId): Uint8Array | undefined {
+    return this.host?.tasks.dns.answer(question, from);
+  }
+
+  onEvent(event: ClusterEvent): void {
+    const { host } = this;
+    if (host === undefined) return;
+    if (event.type === 'names') host.tasks.names.changed();
+    // Scan the host when space arrives, because containers of an earlier member of this machine may use it.
+    if (event.type === 'ownership') {
+      if (event.records.some(({ body }) => body.owner === host.state.key.member))
+        detach(host.tasks.kernel.check(true));
+    }
+    if (event.type === 'fences') {
+      host.tasks.orphans.changed();
+      // Inspect the host again, because migrations decide which overlaps with its networks are expected.
+      host.tasks.host.check();
+    }
+    if (['ownership', 'members', 'pools'].includes(event.type)) host.routes?.update();
+  }
+
+  onIdle(): void {
+    this.host?.tasks.hints.check();
+    this.host?.routes?.onIdle();
+  }
+}

@@ -1,0 +1,99 @@
+/** All that a member knows about its features. It calls them in the order of their list, and knows none by name. */
+
+import type { BlockStock } from '@hedgerow/core/internal/claims';
+import { ok, type Result } from '@hedgerow/core';
+import type { Cidr } from '@hedgerow/core/address';
+import type {
+  Alarm,
+  BlockUsage,
+  ClusterEvent,
+  Waiting,
+} from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
+import type { Condition } from '@hedgerow/core/internal/diagnostics';
+import type { Agent } from '../contract/agent.ts';
+import type { Status } from '../contract/status.ts';
+import type { BlockEffect, Task } from './runtime/tasks.ts';
+
+/** Something that runs on a member. */
+export interface Feature {
+  /** Only one feature of a member has this. */
+  readonly blocks?: BlockUser;
+  /** The methods that it adds to the agent, or puts in place of those of the features before it. */
+  methods?(stopSignal: AbortSignal, earlier: Agent): Partial<Agent>;
+
+  /** The member listens only after this has resolved. */
+  prepare?(): Promise<void>;
+  /** Its background work, which the member starts and stops. */
+  tasks?(): FeatureTasks;
+  /** The member has left the cluster, now or before this start. */
+  onLeft?(): Promise<void>;
+  /** The reducer has stopped. `reason` says why, if the member cannot run as it is. */
+  close?(reason: string | undefined): Promise<void> | void;
+
+  connected?(peer: MemberId): void;
+  disconnected?(peer: MemberId): void;
+  /** Answers another member's question. Returns undefined if the question is not for this feature. */
+  answer?(question: Uint8Array, from: MemberId): Uint8Array | undefined;
+
+  /** The reducer has reported an event. */
+  onEvent?(event: ClusterEvent): void;
+  /** The reducer has processed all its inputs. */
+  onIdle?(): void;
+
+  alarms?(): readonly Alarm[];
+  waiting?(): readonly Waiting[];
+  /** Warnings that read all members are wanted only if `isFull`. */
+  warnings?(isFull: boolean): readonly Condition[];
+  /** Adds its fields to the status. */
+  extendStatus?(status: Status): Status;
+  /** The status may have changed. */
+  onStatus?(status: Status): void;
+}
+
+/** When a feature's tasks start. They stop in the same order. The reducer's effects may call those in `lastToStop`. */
+export interface FeatureTasks {
+  readonly beforeReducer?: readonly Task[];
+  readonly afterReducer?: readonly Task[];
+  readonly lastToStop?: readonly Task[];
+}
+
+/**
+ * The feature that uses the member's blocks. The guarantee rests on when the member calls these methods, so each has one
+ * fixed place, and none is an event.
+ */
+export interface BlockUser {
+  /** Looks for addresses that are live without an allocation. The member waits for it before it listens, grants space or leaves. Undefined if there is nothing to scan. */
+  scan(mayReuse?: boolean): Promise<void> | undefined;
+  /** The blocks that an earlier start left open. */
+  discover(): Result<readonly BlockUsage[]>;
+  /** Opens, closes or withdraws a block, and reports the outcome to the reducer. A block opens only after a scan. */
+  perform(effect: BlockEffect): void;
+  /** Makes the allocators obey the current fences. The member persists nothing unless this succeeds, so that it confirms no fence too early. */
+  publishFences(): Result<void>;
+  /** Makes the allocators obey the current pools. The member reports a change of a pool only afterwards. */
+  publishPools(): void;
+  /** Counts the free addresses in a pool's open blocks, or in one of them. */
+  countFree(pool: string, excluded: readonly Cidr[], block?: Cidr): readonly BlockStock[];
+  /** Closes the blocks of a member that has left. Returns `reason`, with what is still in use. */
+  closeAll(reason: string): Result<string>;
+}
+
+/** Opens no block, and has no allocators. */
+export const noBlockUser: BlockUser = {
+  scan: () => undefined,
+  discover: () => ok([]),
+  perform: () => undefined,
+  publishFences: () => ok(undefined),
+  publishPools: () => undefined,
+  countFree: () => [],
+  closeAll: (reason) => ok(reason),
+};
+
+/** The running feature of this class, if the member lists it. */
+export function findFeature<F extends Feature>(
+  { features }: { readonly features: readonly Feature[] },
+  type: abstract new (...args: never[]) => F,
+): F | undefined {
+  return features.find((feature) => feature instanceof type) as F | undefined;
+}

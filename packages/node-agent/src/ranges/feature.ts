@@ -1,0 +1,34 @@
+/** Hands the member's blocks to a program, as its ranges. */
+import { ok } from '@hedgerow/core';
+import { type Feature, noBlockUser } from '../member/feature.ts';
+import type { FeatureSpec } from '../member/startMember.ts';
+import { checkStateKind, OwnRanges } from './ownRanges.ts';
+
+/** The feature of a peer, which publishes `value`, a JSON text. Codes: `state-kind`, `state-damaged`. */
+export function ranges(value: string | undefined): FeatureSpec {
+  return {
+    checkState: ({ store }, { stateDir }, hasRun) => checkStateKind(stateDir, true, store, hasRun),
+    open(parts) {
+      const own = OwnRanges.open(parts, value);
+      if (!own.ok) return own;
+      parts.ranges = own.value;
+      return ok(rangesFeature(own.value));
+    },
+  };
+}
+
+function rangesFeature(own: OwnRanges): Feature {
+  return {
+    blocks: {
+      ...noBlockUser,
+      perform(effect) {
+        const { pool, prefix } = effect;
+        const type = own.outcomeOf(effect);
+        if (type) queueMicrotask(() => own.node.shell.dispatch({ type, pool, prefix }));
+      },
+    },
+    close: () => own.notify(),
+    disconnected: (peer) => own.transfers.disconnected(peer),
+    onIdle: () => own.onIdle(),
+  };
+}
