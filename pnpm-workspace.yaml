@@ -22,7 +22,8 @@ ignoreScripts: true
 workspaceConcurrency: 1
 patchesDir: scripts/patches
 patchedDependencies:
-  # The peer store sorts only to compare records. The first `localeCompare` of a process loads ICU's collation tables.
+  # The peer store sorts only to compare records. The first `localeCompare` of a process loads ICU's collation tables,
+  # which takes 6 ms and 4 MB.
   "@libp2p/peer-store@12.0.39": scripts/patches/@libp2p__peer-store@12.0.39.patch
   # The decoders would throw an exception, with its stack trace, at the end of every chunk and for every length over one byte.
   "@libp2p/utils@7.4.9": scripts/patches/@libp2p__utils@7.4.9.patch
