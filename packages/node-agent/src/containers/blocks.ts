@@ -1,7 +1,8 @@
 /** Performs the member's calls on its blocks in the run directory. */
-import type { BlockStock } from '@hedgerow/core/internal/claims';
+
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Cidr } from '@hedgerow/core/address';
+import type { BlockStock } from '@hedgerow/core/internal/claims';
 import { type BlockUsage, stillUsed } from '@hedgerow/core/internal/cluster';
 import type { BlockUser } from '../member/feature.ts';
 import type { HostParts, Parts } from '../member/runtime/parts.ts';

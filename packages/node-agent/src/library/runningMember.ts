@@ -44,7 +44,13 @@ export async function startMember(
   const { store } = parts.state;
   agent.on('failed', (error) => warnOfFailure(log, role, error));
   if (invitation !== undefined) detach(agent.reconnect(invitation.token));
-  return ok({ agent, membership: { stateDir, genesis: store.identity.genesis, peers }, notes: store, log, ranges: parts.ranges });
+  return ok({
+    agent,
+    membership: { stateDir, genesis: store.identity.genesis, peers },
+    notes: store,
+    log,
+    ranges: parts.ranges,
+  });
 }
 
 function warnOfFailure(log: Log | undefined, { kind }: LibraryRole, { stack = '' }: Error): void {

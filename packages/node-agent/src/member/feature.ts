@@ -1,14 +1,9 @@
 /** All that a member knows about its features. It calls them in the order of their list, and knows none by name. */
 
-import type { BlockStock } from '@hedgerow/core/internal/claims';
 import { ok, type Result } from '@hedgerow/core';
 import type { Cidr } from '@hedgerow/core/address';
-import type {
-  Alarm,
-  BlockUsage,
-  ClusterEvent,
-  Waiting,
-} from '@hedgerow/core/internal/cluster';
+import type { BlockStock } from '@hedgerow/core/internal/claims';
+import type { Alarm, BlockUsage, ClusterEvent, Waiting } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { Condition } from '@hedgerow/core/internal/diagnostics';
 import type { Agent } from '../contract/agent.ts';

@@ -191,7 +191,5 @@ it('the allocator imports no third-party package but zod, and no agent, store or
   expect(inputs.filter((path) => path.includes('node_modules') && !path.includes('/zod/'))).toEqual(
     [],
   );
-  expect(inputs.filter((path) => /node-agent\/src\/member/.test(path))).toEqual(
-    [],
-  );
+  expect(inputs.filter((path) => /node-agent\/src\/member/.test(path))).toEqual([]);
 });
