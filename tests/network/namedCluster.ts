@@ -5,7 +5,7 @@ import {
   dockerNamesFileText,
   dockerNamesPath,
   endpointKey,
-} from '../../packages/node-agent/src/dns/dockerFile.ts';
+} from '../../packages/node-agent/src/containers/rundir/dockerNames.ts';
 import { replaceFile } from '../../packages/node-agent/src/dns/hostsFiles.ts';
 import type { Cleanup } from '../support/cleanup.ts';
 import type { Namespace } from '../support/namespaces.ts';

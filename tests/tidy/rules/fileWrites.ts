@@ -19,13 +19,13 @@ const VOLATILE: readonly string[] = [
   'packages/cni/src/node/',
   `${AGENT}containers/rundir/`,
   `${AGENT}containers/allocator/ticket.ts`,
-  `${AGENT}api/socket.ts`,
+  `${AGENT}support/privateSocket.ts`,
   `${AGENT}dns/hostsFiles.ts`,
   `${AGENT}dns/podmanLabels.ts`,
   `${AGENT}containers/leaks/sandboxes.ts`,
   `${AGENT}network/firewall/ownForwarding.ts`,
   `${AGENT}network/published.ts`,
-  `${AGENT}runtimes/docker/names.ts`,
+  `${AGENT}dns/commands/docker/names.ts`,
   // This writes in a temporary directory.
   `${AGENT}kubernetes/manager/secrets.ts`,
 ];

@@ -8,7 +8,7 @@ import type { Log } from '../contract/log.ts';
 import type { Status } from '../contract/status.ts';
 import { warnProgram } from '../support/warnProgram.ts';
 import type { AgentHandle } from './handle.ts';
-import { listenOn, parseEndpoint } from './listen.ts';
+import { listenOn, parseEndpoint } from '../support/listen.ts';
 import type { Metrics } from './metrics.ts';
 import type { ApiServer } from './server.ts';
 

@@ -8,6 +8,6 @@ export {
 } from './client.ts';
 export type { DiskConfirmation } from './handle.ts';
 export { type AgentHandle, apiSocketPath } from './handle.ts';
-export { type Endpoint, listenOn, parseEndpoint } from './listen.ts';
+export { type Endpoint, listenOn, parseEndpoint } from '../support/listen.ts';
 export type { WithBase64Signature } from './operation.ts';
 export type { TokenRequest } from './tokens.ts';

@@ -20,7 +20,7 @@ import {
   sendJson,
   strictValidationPaths,
 } from './router.ts';
-import { clearSocket, listenPrivately } from './socket.ts';
+import { clearSocket, listenPrivately } from '../support/privateSocket.ts';
 
 /** A listener that can be closed; open requests are answered first. */
 export interface ApiServer {

@@ -213,7 +213,7 @@ export async function rejoinIfForgotten(
   });
   if (!existing.ok) return existing.error.code === 'in-use' ? ok(undefined) : existing;
   if (existing.value !== undefined) return ok(undefined);
-  const { checkBeforeJoin } = await import('./earlierCluster.ts');
+  const { checkBeforeJoin } = await import('../containers/commands/earlierCluster.ts');
   return joinWithRetries({
     token: () => readToken({ argument: undefined, file: rejoin }, io),
     isFile: true,

@@ -121,7 +121,7 @@ export async function hostWarnings(
   try {
     const migrating = areMigrating ? pools.map(({ name }) => name) : [];
     const [localNetwork, routes] = [await readLocalNetwork(), await hostRoutes()];
-    const { cutOffWarnings } = await import('./cutOffWarnings.ts');
+    const { cutOffWarnings } = await import('../network/commands/cutOffWarnings.ts');
     const warnings = pools.map(async (pool) => {
       const overlaps = overlapWarnings([pool], localNetwork, routes, migrating).map(warningText);
       // In a migration, the old allocator's containers would answer.

@@ -3,7 +3,7 @@
  * that starts here later, as by a stray `compose up`, then does not take their name. It is pure.
  */
 import type { MemberFacts, MemberNames } from './claims.ts';
-import type { DockerContainer } from './dockerFile.ts';
+import type { DockerContainer } from '../containers/rundir/dockerNames.ts';
 import { type MemberRecords, noProject } from './names.ts';
 import type { Service } from './sentCopies.ts';
 

@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import type { MemberNames } from './claims.ts';
 import { copiesToSend } from './copies.ts';
 import { readCopies, writeCopies } from './copiesFile.ts';
-import type { DockerContainer } from './dockerFile.ts';
+import type { DockerContainer } from '../containers/rundir/dockerNames.ts';
 import { ownContainers } from './ownContainers.ts';
 import { type NameTable, nameTable } from './table.ts';
 

@@ -7,7 +7,7 @@ import {
   dockerNamesFileText,
   dockerNamesPath,
   endpointKey,
-} from './dockerFile.ts';
+} from '../containers/rundir/dockerNames.ts';
 import { localNames } from './local.ts';
 
 const address = '10.0.0.2';

@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { expect, it, onTestFinished } from 'vitest';
-import { dockerNamesFileText, dockerNamesPath } from './dockerFile.ts';
+import { dockerNamesFileText, dockerNamesPath } from '../containers/rundir/dockerNames.ts';
 import { localNames, servedMembers } from './local.ts';
 
 const place = { root: '/nonexistent', boot: '/nonexistent/boot' };

@@ -14,7 +14,7 @@ import {
   endpointKey,
   isDockerEndpoint,
   readDockerNamesFile,
-} from './dockerFile.ts';
+} from '../containers/rundir/dockerNames.ts';
 import {
   type AddressesByName,
   displayNameToDnsName,

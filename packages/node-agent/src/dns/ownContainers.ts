@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { listDirectory } from '../support/files.ts';
 import type { OwnContainers } from './copyState.ts';
-import type { DockerContainer } from './dockerFile.ts';
+import type { DockerContainer } from '../containers/rundir/dockerNames.ts';
 import { addressesOf } from './plainNames.ts';
 import type { AttachedContainer } from './podmanClients.ts';
 import type { Container, Service } from './sentCopies.ts';

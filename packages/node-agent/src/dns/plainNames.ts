@@ -3,7 +3,7 @@
  * not matter: while the container on the first network is stopped, Docker answers from the next. It is pure.
  */
 /// <reference lib="es2024.collection" />
-import type { DockerContainer } from './dockerFile.ts';
+import type { DockerContainer } from '../containers/rundir/dockerNames.ts';
 import { noProject } from './names.ts';
 
 /** A container that a name in our domain leads to. */

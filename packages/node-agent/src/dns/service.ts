@@ -31,7 +31,7 @@ import {
   writeCopies,
   writeCopiesInUse,
 } from './copiesFile.ts';
-import { type DockerContainer, dockerNamesPath, isDockerEndpoint } from './dockerFile.ts';
+import { type DockerContainer, dockerNamesPath, isDockerEndpoint } from '../containers/rundir/dockerNames.ts';
 import { NameExchange } from './exchange.ts';
 import { clearHosts, readHosts, writeHosts } from './hostsFiles.ts';
 import { localNames, servedMembers } from './local.ts';

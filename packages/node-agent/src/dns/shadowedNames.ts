@@ -2,7 +2,7 @@
  * Finds the short names that this host must not serve because of search lists. In a client that searches our domain, a
  * plain `db` would lead to another project's `db.hedgerow.internal` while its own is stopped or absent. It is pure.
  */
-import type { DockerContainer } from './dockerFile.ts';
+import type { DockerContainer } from '../containers/rundir/dockerNames.ts';
 import { noProject } from './names.ts';
 import { addressesOf, type ClusterDnsContext } from './plainNames.ts';
 import { findFallbackNames, type PodmanClient } from './podmanClients.ts';

@@ -7,7 +7,7 @@ import { readClaims, writeClaims } from './claimsFile.ts';
 import { removedClaimWarningMs } from './conflicts.ts';
 import { readCopiesInUse, writeCopiesInUse } from './copiesFile.ts';
 import { projectStartMs } from './copiesInUse.ts';
-import type { DockerContainer } from './dockerFile.ts';
+import type { DockerContainer } from '../containers/rundir/dockerNames.ts';
 import type { Project } from './names.ts';
 import { ownContainers } from './ownContainers.ts';
 import { claimsToSend, receivedClaims, type SentClaim } from './sentClaims.ts';

@@ -4,7 +4,7 @@ import { hostname } from 'node:os';
 import { gunzipSync } from 'node:zlib';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { AgentHandle } from '../api/handle.ts';
-import { listenOn, parseEndpoint } from '../api/listen.ts';
+import { listenOn, parseEndpoint } from '../support/listen.ts';
 import { operations } from '../api/operations.ts';
 import { addStream, Router, send as sendBody } from '../api/router.ts';
 import { type ApiServer, addOperations } from '../api/server.ts';

@@ -1,6 +1,6 @@
 /** The URL of the live map, which the agent logs and `up` prints. */
 import { hostname } from 'node:os';
-import type { Endpoint } from '../api/listen.ts';
+import type { Endpoint } from '../support/listen.ts';
 
 /** The URL to open in a browser. It contains the token. */
 export function mapUrl(place: Endpoint, token: string): string {

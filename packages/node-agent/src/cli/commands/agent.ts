@@ -50,7 +50,7 @@ export const agentCommand: CommandSpec = {
       await Promise.all([
         import('../../entries/startAgent.ts'),
         import('../../containers/containerNode.ts'),
-        import('../../api/socket.ts'),
+        import('../../support/privateSocket.ts'),
         import('../createLog.ts'),
       ]);
     const { adopt = false, alone = false } = command.opts<DiskConfirmationFlags>();

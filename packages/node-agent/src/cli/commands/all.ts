@@ -19,7 +19,7 @@ import { forget, leave } from './departures.ts';
 import { disputeCommands } from './disputes.ts';
 import { doctor } from './doctor.ts';
 import { init } from './init.ts';
-import { installCommands } from './install.ts';
+import { installCommands } from '../../runtimes/commands/install.ts';
 import { join, rejoin } from './join.ts';
 import { keyCommands, memberCommands } from './members.ts';
 import { poolAdd, poolGrow } from './poolSpace.ts';

@@ -85,8 +85,8 @@ export async function foundCluster(
   const { initWithKey } = await import('../../member/index.ts');
   const { tokenWarnings } = await import('../../member/identity/token/index.ts');
   const { firstToken } = await import('../firstToken.ts');
-  const { checkBeforeInit, skipsLiveAddressCheck } = await import('../earlierCluster.ts');
-  const { checkFirstPoolsUnused } = await import('../liveAddresses.ts');
+  const { checkBeforeInit, skipsLiveAddressCheck } = await import('../../containers/commands/earlierCluster.ts');
+  const { checkFirstPoolsUnused } = await import('../../containers/commands/liveAddresses.ts');
   const precheck = checkBeforeInit(context, pools.value);
   if (!precheck.ok) return precheck;
   const isUnchecked = migrating || skipsLiveAddressCheck(context);

@@ -54,7 +54,7 @@ export const join: CommandSpec = {
     if (!existingMembership.ok) return existingMembership;
     if (existingMembership.value !== undefined)
       return printAlreadyMember(context, existingMembership.value);
-    const { checkInstalledRoutes } = await import('../publicAddress.ts');
+    const { checkInstalledRoutes } = await import('../../network/commands/publicAddress.ts');
     const routesCheck = checkInstalledRoutes(context.config);
     if (!routesCheck.ok) return routesCheck;
     const membership = await requestAdmission(context, {
@@ -102,7 +102,7 @@ async function requestAdmission(
 ): Promise<Result<Born>> {
   const { config, io } = context;
   const { joinCluster } = await import('../../member/index.ts');
-  const { checkBeforeJoin } = await import('../earlierCluster.ts');
+  const { checkBeforeJoin } = await import('../../containers/commands/earlierCluster.ts');
   return joinWithRetries({
     ...attempts,
     join: async (token) => {
@@ -265,7 +265,7 @@ export const rejoin: CommandSpec = {
     }
     const { damagedState } = await import('../../member/store/index.ts');
     const damaged = damagedState(stateDir);
-    const { checkBeforeJoin } = await import('../earlierCluster.ts');
+    const { checkBeforeJoin } = await import('../../containers/commands/earlierCluster.ts');
     const membership = await joinWithRetries({
       token: async () => (tokenFile === undefined ? token : readTokenInput(command, io)),
       isFile: tokenFile !== undefined,

@@ -63,7 +63,7 @@ export const poolAdd: CommandSpec = {
     const { addition, isAsked } = plan.value;
     const { pool } = addition;
     if (migrating && pool.durable) return refuseDurableOnlyMigration();
-    const { checkAddedPoolUnused } = await import('../liveAddresses.ts');
+    const { checkAddedPoolUnused } = await import('../../containers/commands/liveAddresses.ts');
     const liveCheck = migrating || isAsked ? ok([]) : await checkAddedPoolUnused(config.run, pool);
     if (!liveCheck.ok) return liveCheck;
     const warnings = [...poolWarnings([pool]), ...(await hostWarnings([pool], migrating))];
@@ -125,7 +125,7 @@ export const poolGrow: CommandSpec = {
     const query = { pool, prefix, writer: signer.value.member };
     const plan = await callAgent(config.run, 'GET /v1/pools/growth', query);
     if (!plan.ok) return succeedIfUnchanged(context, plan);
-    const { checkGrowthUnused } = await import('../liveAddresses.ts');
+    const { checkGrowthUnused } = await import('../../containers/commands/liveAddresses.ts');
     const liveCheck = plan.value.isAsked ? ok([]) : await checkGrowthUnused(config.run, plan.value);
     if (!liveCheck.ok) return liveCheck;
     const conflicts = await hostWarnings(addedPrefixPools(plan.value));

@@ -28,8 +28,8 @@ import {
 import { checkDuplicates } from './duplicates.ts';
 import type { AgentFacts, Facts } from './facts.ts';
 import { type Finding, type FindingWithCheckName, skippedFinding } from './findings.ts';
-import { checkBridges, checkFirewall, checkForwarding, checkRoutes } from './hostChecks.ts';
-import { checkServices } from './services.ts';
+import { checkBridges, checkFirewall, checkForwarding, checkRoutes } from '../../network/doctor/hostChecks.ts';
+import { checkServices } from '../../runtimes/doctor/services.ts';
 
 /** Returns at least one finding, unless the check does not apply to this host. */
 type Check = (facts: Facts) => readonly Finding[];

@@ -16,7 +16,7 @@ import type {
 import type { KernelDifference } from '../../network/index.ts';
 import type { Runtime, StoredNetwork } from '../../runtimes/setup/runtime.ts';
 import type { Config } from '../config/index.ts';
-import type { MissingModule } from '../system/kernelModules.ts';
+import type { MissingModule } from '../../network/setup/kernelModules.ts';
 
 /** All facts about a host that the checks of `hedgerow doctor` use. */
 export interface Facts {

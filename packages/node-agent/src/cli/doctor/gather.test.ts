@@ -8,7 +8,7 @@ import type { Host } from '../system/host.ts';
 import { envIn, runCommand } from '../testCli.ts';
 import type { Diagnosis } from './diagnose.ts';
 import type { Facts } from './facts.ts';
-import { gatherServices } from './services.ts';
+import { gatherServices } from '../../runtimes/doctor/services.ts';
 
 let base = '';
 beforeEach(() => {

@@ -15,7 +15,7 @@ import { unloadableRulesets } from '../../network/doctor/firewall/savedRuleset.t
 import { gatherTransitDrops } from '../../network/doctor/firewall/transit.ts';
 import { gatherKernelDifferences, gatherMissingModules } from '../../network/doctor/kernel.ts';
 import { gatherPackets } from '../../network/doctor/packets/gather.ts';
-import { lookUp } from '../../network/doctor/packets/lookup.ts';
+import { lookUp } from '../../dns/doctor/lookup.ts';
 import { hostNamespace } from '../../network/doctor/packets/namespace.ts';
 import { answersInTunnel } from '../../network/doctor/packets/tunnelNeighbour.ts';
 import { forwardingSysctls, readSysctl } from '../../network/forwarding.ts';
@@ -29,7 +29,7 @@ import { defaultStateDir, upConfigFile, upDoneFile } from '../config/paths.ts';
 import { detectEnvironment } from '../environment.ts';
 import { explainMissingAgent } from '../missingAgent.ts';
 import { type Host, hasService } from '../system/host.ts';
-import { neededModules } from '../system/kernelModules.ts';
+import { neededModules } from '../../network/setup/kernelModules.ts';
 import { installAdvice } from '../system/packages.ts';
 import { awaitsConfirmDisk } from '../text/healthText.ts';
 import { endpointOf, tryConnect } from './dial.ts';
@@ -44,8 +44,8 @@ import {
   runDirProblem,
 } from './gatherHost.ts';
 import { inspectState, wasSetUpByUp } from './gatherState.ts';
-import { bridgeSysctls } from './hostChecks.ts';
-import { gatherServices } from './services.ts';
+import { bridgeSysctls } from '../../network/doctor/hostChecks.ts';
+import { gatherServices } from '../../runtimes/doctor/services.ts';
 
 /** The most peer addresses to try. Each attempt can take 1.5 s. */
 const maxDialAttempts = 16;

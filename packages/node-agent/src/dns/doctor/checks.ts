@@ -1,7 +1,7 @@
 /** Turns the results of the DNS lookups in `hedgerow.internal` into findings. */
 import type { Facts } from '../../cli/doctor/facts.ts';
 import { type Finding, faultFinding, okFinding, toFinding } from '../../cli/doctor/findings.ts';
-import { isDnsUnitDisabled } from '../../cli/doctor/services.ts';
+import { isDnsUnitDisabled } from '../../runtimes/doctor/services.ts';
 import type { ContainerLookup } from './facts.ts';
 
 /** Reports the agent's warnings about names, and the results of the lookups. */

@@ -5,7 +5,7 @@ import { dnsHostsPath } from '@hedgerow/core/internal/claims';
 import { callAgent } from '../../api/index.ts';
 import type { Facts } from '../../cli/doctor/facts.ts';
 import type { Host } from '../../cli/system/host.ts';
-import { lookUp } from '../../network/doctor/packets/lookup.ts';
+import { lookUp } from './lookup.ts';
 import { hostNamespace } from '../../network/doctor/packets/namespace.ts';
 import type { NameRecord } from '../names.ts';
 import {

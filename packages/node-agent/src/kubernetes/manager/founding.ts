@@ -66,7 +66,7 @@ export async function ensureCluster(
   if (membership.value !== undefined) return ok(undefined);
   const noAgents = await checkNoAgents(settings);
   if (!noAgents.ok) return noAgents;
-  const { checkInstalledRoutes } = await import('../../cli/publicAddress.ts');
+  const { checkInstalledRoutes } = await import('../../network/commands/publicAddress.ts');
   const routesCheck = checkInstalledRoutes(context.config);
   if (!routesCheck.ok) return routesCheck;
   const addressCheck = await checkClusterAddresses(context, client, pools.value);
@@ -176,7 +176,7 @@ async function checkNoPods(
   client: KubernetesClient,
   pools: readonly Pool[],
 ): Promise<Result<void>> {
-  const { checkBeforeInit, ignoresLiveAddresses } = await import('../../cli/earlierCluster.ts');
+  const { checkBeforeInit, ignoresLiveAddresses } = await import('../../containers/commands/earlierCluster.ts');
   const localCheck = checkBeforeInit(context, pools);
   if (!localCheck.ok || ignoresLiveAddresses(context.command)) return localCheck;
   const pods = await readPodAddresses(client);
@@ -193,7 +193,7 @@ export async function checkNoPodInPools(
   pods: readonly PodAddress[],
   pools: readonly Pool[],
 ): Promise<Result<void>> {
-  const { addressesInPools, liveAddressesText } = await import('../../cli/earlierCluster.ts');
+  const { addressesInPools, liveAddressesText } = await import('../../containers/commands/earlierCluster.ts');
   const live = pods.flatMap((pod) =>
     pod.isStale ? [] : { ...pod, holder: pod.node ? `${pod.holder} on ${pod.node}` : pod.holder },
   );

@@ -1,6 +1,6 @@
 /** Finds out whether this host can run the encrypted tunnel. */
 import type { Host } from '../../cli/system/host.ts';
-import { missingModules, moduleText, wireguardTrial } from '../../cli/system/kernelModules.ts';
+import { missingModules, moduleText, wireguardTrial } from '../setup/kernelModules.ts';
 import { installAdvice } from '../../cli/system/packages.ts';
 
 const firewalldFile = '/etc/firewalld/firewalld.conf';

@@ -8,7 +8,7 @@ import {
   type MissingModule,
   missingModules,
   wireguardTrial,
-} from '../../cli/system/kernelModules.ts';
+} from '../setup/kernelModules.ts';
 import {
   type KernelDifference,
   type KernelPartName,

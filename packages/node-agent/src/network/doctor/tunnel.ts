@@ -2,7 +2,7 @@
 import { isIP } from 'node:net';
 import type { Facts } from '../../cli/doctor/facts.ts';
 import { type Finding, faultFinding, okFinding } from '../../cli/doctor/findings.ts';
-import { areShadowed } from '../../cli/doctor/shadowedAddresses.ts';
+import { areShadowed } from './shadowedAddresses.ts';
 
 /** The most endpoints that `doctor` prints. */
 const maxListedEndpoints = 8;

@@ -10,7 +10,7 @@ import { RestrictedNetworkWatcher } from './closedNetworks.ts';
 import { defaultSocket } from './defaults.ts';
 import { readNetworks } from './engine.ts';
 import { createLeakCheck } from './leakCheck.ts';
-import { NameWatcher } from './names.ts';
+import { NameWatcher } from '../../dns/commands/docker/names.ts';
 import { releasePool, requestPool } from './pools.ts';
 import { UnnamedContainers } from './previous.ts';
 import { startRefusedContainers } from './refused.ts';

@@ -1,7 +1,7 @@
 /** The socket on which Docker calls: HTTP, one JSON object each way. */
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { clearSocket, listenPrivately } from '../../api/socket.ts';
+import { clearSocket, listenPrivately } from '../../support/privateSocket.ts';
 import type { RequestBody } from './requestBody.ts';
 
 /** Handles one call, and returns the response body. Undefined for an unknown path. */

@@ -3,7 +3,7 @@ import { covers, formatPrefix, type Prefix, prefixOf } from '@hedgerow/core/addr
 import type { FencedPool } from '@hedgerow/core/internal/fence';
 import type { DriverlessNetwork, Facts } from '../../cli/doctor/facts.ts';
 import { type Finding, faultFinding } from '../../cli/doctor/findings.ts';
-import { recreationRemedy } from '../../cli/doctor/recreateNetwork.ts';
+import { recreationRemedy } from './recreateNetwork.ts';
 import type { Host } from '../../cli/system/host.ts';
 import { parseRanges } from '../../cli/system/ranges.ts';
 import type { StatusNotice } from '../../contract/status.ts';

@@ -3,7 +3,7 @@ import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Facts, RuntimeFacts, RuntimeNetwork } from '../../cli/doctor/facts.ts';
 import { type Finding, faultFinding, okFinding } from '../../cli/doctor/findings.ts';
 import { type Host, hasService } from '../../cli/system/host.ts';
-import { gatherNetworks } from '../../cli/system/networks.ts';
+import { gatherNetworks } from '../setup/networks.ts';
 import { predictVerdict, sampleOutsideAddress } from '../../network/doctor/firewall/chains.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { networkName, type StoredNetwork } from '../setup/runtime.ts';

@@ -2,7 +2,7 @@
 
 import type { RemovedNetwork, RuntimeFacts } from '../../cli/doctor/facts.ts';
 import type { Host } from '../../cli/system/host.ts';
-import { networkPools, servesHost } from '../../cli/system/networkPools.ts';
+import { networkPools, servesHost } from '../setup/networkPools.ts';
 import type { PoolReport } from '../../contract/pools.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { isDisconnected, type StoppedContainer, scanContainers } from '../setup/dockerStopped.ts';

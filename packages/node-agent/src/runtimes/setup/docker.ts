@@ -3,7 +3,7 @@
 import { type Result, refuse } from '@hedgerow/core';
 import { overlaps, prefixOf } from '@hedgerow/core/address';
 import { type Host, systemctl } from '../../cli/system/host.ts';
-import { networkPools } from '../../cli/system/networkPools.ts';
+import { networkPools } from './networkPools.ts';
 import { writeOwnFiles } from '../../cli/system/ownFiles.ts';
 import { parseRanges, type UsedRange } from '../../cli/system/ranges.ts';
 import type { PoolReport } from '../../contract/pools.ts';

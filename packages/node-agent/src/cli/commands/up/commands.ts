@@ -8,7 +8,7 @@ import { parseReleaseDurable } from '../departures.ts';
 import type { CommandContext } from '../types.ts';
 import { reclaimCommand } from './abandon.ts';
 import { archivePath, planDown } from './downPlan.ts';
-import { checkEncryption, withSafeRouteMode } from './encryption.ts';
+import { checkEncryption, withSafeRouteMode } from '../../../network/setup/encryption.ts';
 import { gatherDownFacts, gatherUpFacts } from './facts.ts';
 import { realHost } from './realHost.ts';
 import { explainFailure, printUpReport } from './report.ts';

@@ -1,6 +1,6 @@
 /** What `up` says of the live map. It prints the secret URL only where it would also print a join token. */
 import { warningText } from '@hedgerow/core/internal/diagnostics';
-import { parseEndpoint } from '../../../api/listen.ts';
+import { parseEndpoint } from '../../../support/listen.ts';
 import type { Status } from '../../../contract/status.ts';
 import { readToken } from '../../../map/guard.ts';
 import { mapUrl } from '../../../map/url.ts';

@@ -14,7 +14,7 @@ import { isSocketListening } from '../../../support/sockets.ts';
 import { readFileConfig } from '../../config/load.ts';
 import { installFile } from '../../installFile.ts';
 import { type FileContent, type Host, searchPath } from '../../system/host.ts';
-import { bundledProgramPath } from '../install.ts';
+import { bundledProgramPath } from '../../../runtimes/commands/install.ts';
 import type { CallerContext } from '../types.ts';
 import { watchAgent } from './agentWatch.ts';
 import { realNode } from './realNode.ts';

@@ -24,7 +24,7 @@ import { isSocketListening } from '../../../support/sockets.ts';
 import { type OnWait, retryAcrossRestart } from '../../agentCalls.ts';
 import { type Config, parseDuration } from '../../config/index.ts';
 import { readRunDirPools } from '../../doctor/gatherHost.ts';
-import { earlierClusterId } from '../../earlierCluster.ts';
+import { earlierClusterId } from '../../../containers/commands/earlierCluster.ts';
 import { waitUntilAbleToLeave } from '../../leaveCheck.ts';
 import { removalAlarmCode, waitUntilReady } from '../../readiness.ts';
 import { reconnectWithToken } from '../../reconnect.ts';
@@ -33,9 +33,9 @@ import { leaveCluster } from '../departures.ts';
 import { foundCluster } from '../init.ts';
 import { joinIfNeeded, localMembership } from '../join.ts';
 import type { CallerContext } from '../types.ts';
-import { waitForForwarding } from './forwardingWait.ts';
-import { checkMembersCanEncrypt } from './memberVersions.ts';
-import { networkMtu } from './networkMtu.ts';
+import { waitForForwarding } from '../../../network/setup/forwardingWait.ts';
+import { checkMembersCanEncrypt } from '../../../network/setup/memberVersions.ts';
+import { networkMtu } from '../../../network/setup/networkMtu.ts';
 import { removeSavedTokens } from './savedTokens.ts';
 
 /**

@@ -17,7 +17,7 @@ import { lostRoleLines } from '../../formerOperators.ts';
 import { runbookPath } from '../../manual.ts';
 import { alreadyPrintedCode, printResult } from '../../output.ts';
 import { isFounder, type OutageMembers, readRoster } from '../../roster.ts';
-import { networkPools } from '../../system/networkPools.ts';
+import { networkPools } from '../../../runtimes/setup/networkPools.ts';
 import { binDirs, confDirs } from '../doctor.ts';
 import type { CallerContext, CommandContext } from '../types.ts';
 import type { UpFacts } from './facts.ts';

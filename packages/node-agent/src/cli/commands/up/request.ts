@@ -8,7 +8,7 @@ import { defaultConfigFile, defaultStateDir } from '../../config/paths.ts';
 import type { Io } from '../../io.ts';
 import { parseWaitOption, readTokenInput, tokenInEnvironment } from '../../joining.ts';
 import { optionValues } from '../../options.ts';
-import { publicTunnelAddress } from '../../publicAddress.ts';
+import { publicTunnelAddress } from '../../../network/commands/publicAddress.ts';
 import type { CommandContext } from '../types.ts';
 import { explainMissingToken } from './missedToken.ts';
 

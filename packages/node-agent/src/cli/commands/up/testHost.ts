@@ -13,7 +13,7 @@ import type { FileContent, Host, LocalMember, LocalNode } from '../../system/hos
 import { writeOwnFiles } from '../../system/ownFiles.ts';
 import { parsePools } from '../init.ts';
 import { planDown } from './downPlan.ts';
-import { withSafeRouteMode } from './encryption.ts';
+import { withSafeRouteMode } from '../../../network/setup/encryption.ts';
 import { gatherDownFacts, gatherUpFacts } from './facts.ts';
 import type { DownRequest, UpRequest } from './request.ts';
 import { fullStepText, type Plan, type RunOptions, runPlan } from './runner.ts';

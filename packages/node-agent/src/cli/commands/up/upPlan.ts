@@ -1,17 +1,17 @@
 /** The plan of `hedgerow up`: a pure function of the request and the facts. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { planDns } from '../../../dns/commands/upStep.ts';
+import { planDns } from '../../../dns/setup/steps.ts';
 import { bridgeName } from '../../../network/index.ts';
 import { networkName, type Runtime } from '../../../runtimes/setup/runtime.ts';
-import { checkModules } from '../../system/kernelModules.ts';
-import { networkPools } from '../../system/networkPools.ts';
+import { checkModules } from '../../../network/setup/kernelModules.ts';
+import { networkPools } from '../../../runtimes/setup/networkPools.ts';
 import { checkNoOverlap, type UsedRange } from '../../system/ranges.ts';
 import { startAgentStep } from './agentStep.ts';
-import { clearTextSteps, encryptionNotices, withEncryptionIfRequired } from './encryption.ts';
+import { clearTextSteps, encryptionNotices, withEncryptionIfRequired } from '../../../network/setup/encryption.ts';
 import type { UpFacts } from './facts.ts';
-import { forwardingStep } from './forwarding.ts';
+import { forwardingStep } from '../../../network/setup/forwarding.ts';
 import { planMembership, stillMemberText } from './membership.ts';
-import { checkExistingNetworks } from './pools.ts';
+import { checkExistingNetworks } from '../../../runtimes/setup/existingNetworks.ts';
 import type { UpRequest } from './request.ts';
 import type { Plan, Step } from './runner.ts';
 import { mergeSettings, settingsSteps } from './settings.ts';

@@ -10,7 +10,7 @@ import {
   okFinding,
   skippedFinding,
 } from '../../../cli/doctor/findings.ts';
-import { areShadowed } from '../../../cli/doctor/shadowedAddresses.ts';
+import { areShadowed } from '../shadowedAddresses.ts';
 import { routingLimits } from '../../../contract/routing.ts';
 import { familyOf } from '../../../support/addresses.ts';
 import { dropsAddress } from '../firewall/chains.ts';

@@ -1,7 +1,7 @@
 /** Explains why the packet probe got no address in a network that may use only a part of its pool. */
 
 import type { Facts } from '../../../cli/doctor/facts.ts';
-import { recreationRemedy } from '../../../cli/doctor/recreateNetwork.ts';
+import { recreationRemedy } from '../../../runtimes/doctor/recreateNetwork.ts';
 import type { Host } from '../../../cli/system/host.ts';
 import { isFullNetwork, poolsWithoutAddress } from '../../../member/wording/conditions.ts';
 import type { DockerNetwork } from '../../../runtimes/setup/docker.ts';

@@ -9,7 +9,7 @@ import { forwardingSysctls } from '../../forwarding.ts';
 import { publishedState } from '../../index.ts';
 import { attach, detach, type ProbeDirectories } from './attach.ts';
 import { explainFullNetwork } from './fullNetwork.ts';
-import { lookUpAtGateway } from './lookup.ts';
+import { lookUpAtGateway } from '../../../dns/doctor/lookup.ts';
 import { openNamespace } from './namespace.ts';
 import { probedNetworks } from './networks.ts';
 import { type ProbeTargets, tracePaths } from './paths.ts';

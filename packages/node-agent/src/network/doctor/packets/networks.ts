@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Facts, RuntimeFacts, RuntimeNetwork } from '../../../cli/doctor/facts.ts';
-import { bridgeSysctls } from '../../../cli/doctor/hostChecks.ts';
+import { bridgeSysctls } from '../hostChecks.ts';
 import { ptpPlugin } from '../../../runtimes/setup/cni.ts';
 import { familyOf } from '../../../support/addresses.ts';
 import type { ProbedNetwork } from './types.ts';
