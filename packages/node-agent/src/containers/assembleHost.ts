@@ -1,13 +1,13 @@
 /** Adds the parts of a host: its findings, the run directory and the routes. */
+
 import { ok, type Result } from '@hedgerow/core';
 import { defaultRunDir } from '@hedgerow/core/internal/claims';
 import type { Input } from '@hedgerow/core/internal/cluster';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Log } from '../contract/log.ts';
-import type { HostParts, Parts } from '../member/runtime/parts.ts';
+import type { Parts } from '../member/runtime/parts.ts';
 import { rangePools } from '../member/runtime/poolKinds.ts';
 import type { Shell } from '../member/runtime/shell.ts';
-import type { HostTasks } from '../member/runtime/tasks.ts';
 import { openRoutes } from '../network/agent/routing.ts';
 import {
   AgentEnabledForwarding,
@@ -21,15 +21,16 @@ import { openFindings } from './findings.ts';
 import { effectiveCooldownMs } from './locations.ts';
 import { createPoolFiles, publicationsOf } from './poolFiles.ts';
 import { createRunDirectory, nodeFiles, type RunDirectory } from './rundir/index.ts';
+import type { WatchedHost, Watchers } from './watchers.ts';
 
-type HostScanner = HostTasks['kernel']['check'];
+type HostScanner = Watchers['kernel']['check'];
 
-/** Builds a host. `createTasks` must not read `parts.tasks`. */
+/** Builds a host. `createWatchers` must not read `host.watchers`. */
 export async function assembleHost(
   base: Parts,
   bootId: string,
-  createTasks: (parts: HostParts) => HostParts['tasks'],
-): Promise<Result<HostParts>> {
+  createWatchers: (host: WatchedHost) => Watchers,
+): Promise<Result<WatchedHost>> {
   const { options, state, log } = base;
   const masqueraded = options.masqueradeNetwork && readMasqueradedPools(options.masqueradeNetwork);
   if (masqueraded && !masqueraded.ok) return masqueraded;
@@ -40,13 +41,15 @@ export async function assembleHost(
     ({ file }) => file,
   );
   const ownForwarding = new AgentEnabledForwarding(options.runDir ?? defaultRunDir, bootId);
-  const runDirectory = openRunDirectory(base, bootId, files, (reuse) => tasks.kernel.check(reuse));
+  const runDirectory = openRunDirectory(base, bootId, files, (reuse) =>
+    watchers.kernel.check(reuse),
+  );
   if (!runDirectory.ok) return runDirectory;
   const { network } = state.store.identity;
   const onNetworks = (networks: readonly HostNetwork[]): void => {
-    if (!areSameNetworks(networks, findings.localNetwork.networks)) tasks.host.check();
+    if (!areSameNetworks(networks, findings.localNetwork.networks)) watchers.networks.check();
   };
-  const parts: HostParts = {
+  const parts: WatchedHost = {
     ...base,
     get blocks() {
       return base.blocks;
@@ -64,11 +67,11 @@ export async function assembleHost(
     get pools() {
       return pools();
     },
-    get tasks() {
-      return tasks;
+    get watchers() {
+      return watchers;
     },
   };
-  const tasks = createTasks(parts);
+  const watchers = createWatchers(parts);
   return ok(parts);
 }
 

@@ -5,9 +5,10 @@ import type { Cidr } from '@hedgerow/core/address';
 import type { BlockStock } from '@hedgerow/core/internal/claims';
 import { type BlockUsage, stillUsed } from '@hedgerow/core/internal/cluster';
 import type { BlockUser } from '../member/feature.ts';
-import type { HostParts, Parts } from '../member/runtime/parts.ts';
+import type { Parts } from '../member/runtime/parts.ts';
 import type { BlockEffect } from '../member/runtime/tasks.ts';
 import { isNeverHost } from './bootId.ts';
+import type { WatchedHost } from './watchers.ts';
 
 const unpublishedFenceText =
   'the migration fence must first be written to the run directory, which is not writable';
@@ -15,17 +16,17 @@ const unpublishedFenceText =
 /** Without a run directory, no block has an allocation. */
 export class ContainerBlocks implements BlockUser {
   readonly #parts: Parts;
-  readonly #host: () => HostParts | undefined;
+  readonly #host: () => WatchedHost | undefined;
   /** The latest effect on each block that no run directory has answered. */
   readonly #unanswered = new Map<string, BlockEffect>();
 
-  constructor(parts: Parts, host: () => HostParts | undefined) {
+  constructor(parts: Parts, host: () => WatchedHost | undefined) {
     this.#parts = parts;
     this.#host = host;
   }
 
   scan(mayReuse?: boolean): Promise<void> | undefined {
-    return this.#host()?.tasks.kernel.check(mayReuse);
+    return this.#host()?.watchers.kernel.check(mayReuse);
   }
 
   discover(): Result<readonly BlockUsage[]> {
@@ -35,13 +36,13 @@ export class ContainerBlocks implements BlockUser {
   perform(effect: BlockEffect): void {
     const host = this.#host();
     if (host === undefined) return this.#answerWithoutHost(effect);
-    const { shell, poolFiles, runDirectory, tasks } = host;
+    const { shell, poolFiles, runDirectory, watchers } = host;
     // A leaving host must tell the reducer that its bridges no longer hold their ranges.
     if (shell.state.isLeaving || !poolFiles.isComplete()) poolFiles.write();
     if (effect.type === 'withdrawBlock') return runDirectory.withdraw(effect);
     if (effect.type === 'closeBlock') return runDirectory.close(effect);
     const goal = effect.type === 'publishBlock' ? 'publish' : 'reopen';
-    tasks.lan.openAfterScans(effect, runDirectory.defer(goal, effect));
+    watchers.lan.openAfterScans(effect, runDirectory.defer(goal, effect));
   }
 
   /** Opens the blocks that the reducer requested before the member had a run directory. */

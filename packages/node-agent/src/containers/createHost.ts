@@ -2,8 +2,8 @@
 
 import type { Result } from '@hedgerow/core';
 import { serveDnsNames } from '../dns/service.ts';
-import type { HostParts, Parts } from '../member/runtime/parts.ts';
-import type { HostTasks, TaskOrder, Tasks } from '../member/runtime/tasks.ts';
+import type { FeatureTasks } from '../member/feature.ts';
+import type { Parts } from '../member/runtime/parts.ts';
 import { watchHeldAddresses, watchOrphans } from '../migration/watchMigrations.ts';
 import { endRouting } from '../network/agent/routing.ts';
 import { assembleHost } from './assembleHost.ts';
@@ -17,16 +17,15 @@ import { sweepKilledProbes } from './tasks/sweepProbes.ts';
 import { watchHost } from './tasks/watchHost.ts';
 import { watchKernel } from './tasks/watchKernel.ts';
 import { watchLan } from './tasks/watchLan.ts';
+import type { WatchedHost, Watchers } from './watchers.ts';
 
 /** Makes a host of a member. */
-export function createHost(member: Parts, bootId: string): Promise<Result<HostParts>> {
-  return assembleHost(member, bootId, (parts) => ({
-    ...member.tasks,
-    ...hostTasks(parts, member.tasks),
-  }));
+export function createHost(member: Parts, bootId: string): Promise<Result<WatchedHost>> {
+  return assembleHost(member, bootId, createWatchers);
 }
 
-function hostTasks(parts: HostParts, { announcer, statusPublisher }: Tasks): HostTasks {
+function createWatchers(parts: WatchedHost): Watchers {
+  const { announcer, statusPublisher } = parts.tasks;
   const kernel = watchKernel(parts, () => announcer.check());
   const lan = watchLan(parts, { kernel, telling: statusPublisher });
   return {
@@ -35,7 +34,7 @@ function hostTasks(parts: HostParts, { announcer, statusPublisher }: Tasks): Hos
     hints: createOwnerHints(parts),
     names: watchStickyNames(parts),
     dns: serveDnsNames(parts),
-    host: watchHost(parts, {
+    networks: watchHost(parts, {
       onScan() {
         lan.refresh();
         announcer.check();
@@ -49,20 +48,20 @@ function hostTasks(parts: HostParts, { announcer, statusPublisher }: Tasks): Hos
   };
 }
 
-function hostOrder(parts: HostParts): TaskOrder {
-  const { hints, lan, names, dns, host, orphans } = parts.tasks;
+function hostOrder(parts: WatchedHost): Required<FeatureTasks> {
+  const { hints, lan, names, dns, networks, orphans } = parts.watchers;
   return {
     beforeReducer: [logAllocations(parts), keepPreviousAddresses(parts), hints, lan, names],
     afterReducer: [
       { start: names.check },
       // A library member serves no DNS names, so any in its `runDir` are those of the machine's own agent.
       parts.library ? {} : dns,
-      host,
+      networks,
       watchHeldAddresses(parts),
       orphans,
       probeHoldDowns(parts),
       sweepKilledProbes(parts),
     ],
-    lastToStop: [hints, names, host, lan],
+    lastToStop: [hints, names, networks, lan],
   };
 }

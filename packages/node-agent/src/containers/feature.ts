@@ -2,11 +2,12 @@
  * Serves the member's blocks to containers, through the run directory. A member without a run directory serves none, and
  * never loads the code that inspects or changes its machine.
  */
+
 import { ok, type Result } from '@hedgerow/core';
 import type { ClusterEvent } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { Feature, FeatureTasks } from '../member/feature.ts';
-import type { HostParts, Parts } from '../member/runtime/parts.ts';
+import type { Parts } from '../member/runtime/parts.ts';
 import type { FeatureSpec } from '../member/startMember.ts';
 import { checkStateKind } from '../ranges/ownRanges.ts';
 import { detach } from '../support/bugs.ts';
@@ -16,6 +17,7 @@ import { runLocation } from './locations.ts';
 import { stopAddTimings } from './rundir/addTimings.ts';
 import { serveLaterPools } from './serveLaterPools.ts';
 import { markRunDir } from './tasks/markRunDir.ts';
+import type { WatchedHost } from './watchers.ts';
 
 /** The feature that serves containers. Codes: `state-kind`, `run-directory`, `bad-pool`. */
 export function containers(): FeatureSpec {
@@ -33,7 +35,7 @@ export function containers(): FeatureSpec {
 export class Containers implements Feature {
   readonly blocks: ContainerBlocks;
   /** Undefined while the member has no run directory. */
-  host: HostParts | undefined;
+  host: WatchedHost | undefined;
   readonly #parts: Parts;
 
   constructor(parts: Parts) {
@@ -59,14 +61,14 @@ export class Containers implements Feature {
 
   async prepare(): Promise<void> {
     const { host } = this;
-    host?.tasks.kernel.start?.();
+    host?.watchers.kernel.start?.();
     // Open no block before the pools have their blackholes. After a boot, containers would otherwise send clear text.
     if (host?.tunnel?.key !== undefined) await host?.routes?.settled();
   }
 
   tasks(): FeatureTasks {
     return (
-      this.host?.tasks.order() ?? {
+      this.host?.watchers.order() ?? {
         beforeReducer: [serveLaterPools(this.#parts, this)],
         afterReducer: [markRunDir(this.#parts)],
       }
@@ -76,7 +78,7 @@ export class Containers implements Feature {
   async close(reason: string | undefined): Promise<void> {
     const { host } = this;
     if (host === undefined) return;
-    host.tasks.kernel.stop?.();
+    host.watchers.kernel.stop?.();
     host.runDirectory.stop(reason);
     stopAddTimings(runLocation(host));
     await host.routes?.stop();
@@ -89,36 +91,36 @@ export class Containers implements Feature {
   connected(peer: MemberId): void {
     this.host?.routes?.update();
     this.host?.tunnel?.connected(peer);
-    this.host?.tasks.dns.connected(peer);
+    this.host?.watchers.dns.connected(peer);
   }
 
   disconnected(): void {
-    this.host?.tasks.dns.disconnected();
+    this.host?.watchers.dns.disconnected();
   }
 
   answer(question: Uint8Array, from: MemberId): Uint8Array | undefined {
-    return this.host?.tasks.dns.answer(question, from);
+    return this.host?.watchers.dns.answer(question, from);
   }
 
   onEvent(event: ClusterEvent): void {
     const { host } = this;
     if (host === undefined) return;
-    if (event.type === 'names') host.tasks.names.changed();
+    if (event.type === 'names') host.watchers.names.changed();
     // Scan the host when space arrives, because containers of an earlier member of this machine may use it.
     if (event.type === 'ownership') {
       if (event.records.some(({ body }) => body.owner === host.state.key.member))
-        detach(host.tasks.kernel.check(true));
+        detach(host.watchers.kernel.check(true));
     }
     if (event.type === 'fences') {
-      host.tasks.orphans.changed();
+      host.watchers.orphans.changed();
       // Inspect the host again, because migrations decide which overlaps with its networks are expected.
-      host.tasks.host.check();
+      host.watchers.networks.check();
     }
     if (['ownership', 'members', 'pools'].includes(event.type)) host.routes?.update();
   }
 
   onIdle(): void {
-    this.host?.tasks.hints.check();
+    this.host?.watchers.hints.check();
     this.host?.routes?.onIdle();
   }
 }

@@ -25,8 +25,7 @@ import { poolCounts } from '../member/addresses/localTotals.ts';
 import { effectiveHeldAddresses } from '../member/addresses/unavailable.ts';
 import { isExcluded } from '../member/machine/poolAddresses.ts';
 import { type MethodContext, parseFlags, refuseStopped } from '../member/operations/guard.ts';
-import type { HostParts, Parts } from '../member/runtime/parts.ts';
-import type { HostTasks } from '../member/runtime/tasks.ts';
+import type { Parts } from '../member/runtime/parts.ts';
 import { rangeAddresses } from '../ranges/views.ts';
 import { detach } from '../support/bugs.ts';
 import { checkStrictOptions, type OptionSchemas, optional, required } from '../support/options.ts';
@@ -35,7 +34,9 @@ import { addressOptionSchemas, allocate as allocateOn } from './allocator/alloca
 import { release as releaseOn } from './allocator/allocations.ts';
 import { type AllocatorContext, nodeHost } from './allocator/context.ts';
 import type { HeldAddress } from './findings.ts';
+import type { Host } from './host.ts';
 import { addressLocation } from './locations.ts';
+import type { Watchers } from './watchers.ts';
 
 /** Creates the agent's methods for addresses. */
 export function addressMethods({ parts, stopSignal, guard }: MethodContext): AddressMethods {
@@ -100,7 +101,7 @@ function releaseAddress(parts: Parts, text: string, isForced = false): Result<Re
   if (pool !== undefined) {
     const { host } = parts;
     if (host === undefined) return refuse('free', 'This agent serves no containers.');
-    const watchers = host.tasks;
+    const { watchers } = host;
     const released = host.runDirectory.release(addressLocation(pool, address), isForced);
     // The container may still be running. If so, this scan of the host finds its address and withholds it.
     if (released.ok) detach(watchers.kernel.check());
@@ -126,11 +127,11 @@ function releaseAddress(parts: Parts, text: string, isForced = false): Result<Re
   );
 }
 
-function findForeignReport({ findings }: HostParts, address: Address): ForeignStatus | undefined {
+function findForeignReport({ findings }: Host, address: Address): ForeignStatus | undefined {
   return findings.foreign.reports.find((each) => each.address === formatAddress(address));
 }
 
-function findHeldAddress({ env, findings }: HostParts, address: Address): HeldAddress | undefined {
+function findHeldAddress({ env, findings }: Host, address: Address): HeldAddress | undefined {
   return effectiveHeldAddresses(env, findings.held).find(
     ({ text }) => text === formatAddress(address),
   );
@@ -141,7 +142,7 @@ function findHeldAddress({ env, findings }: HostParts, address: Address): HeldAd
  * or is on an unrelated network.
  */
 function releaseHeldAddress(
-  watchers: HostTasks,
+  watchers: Watchers,
   { pool, text, where }: HeldAddress,
   isForced: boolean,
 ): Result<ReleaseReport> {
@@ -158,7 +159,7 @@ function releaseHeldAddress(
  * must exclude the address, so that no container gets it afterwards.
  */
 function exemptFromProbe(
-  parts: HostParts,
+  parts: Host,
   pool: Pool,
   address: Address,
   isForced: boolean,
@@ -186,7 +187,7 @@ const emptyHolder = {
 
 /** Ends the withholding of an address whose machine is gone. */
 function releaseForeignAddress(
-  watchers: HostTasks,
+  watchers: Watchers,
   { address, pool, mac, device, lastSeen }: ForeignStatus,
   isForced: boolean,
 ): Result<ReleaseReport> {
@@ -285,10 +286,7 @@ function release(
   return releaseResult.ok ? ok(undefined) : releaseResult;
 }
 
-function allocatorContext(
-  { options, bootId }: HostParts,
-  attachment: AttachmentName,
-): AllocatorContext {
+function allocatorContext({ options, bootId }: Host, attachment: AttachmentName): AllocatorContext {
   const network = typeof attachment === 'string' ? libraryNetwork : attachment.network;
   const host = { ...nodeHost, bootId: () => bootId };
   return { host, root: options.runDir ?? defaultRunDir, network };

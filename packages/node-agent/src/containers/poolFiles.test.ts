@@ -1,11 +1,12 @@
 /** Pins the bytes of `pool.json`, which released plugins read, and the reducer's input. */
+
 import { createHash } from 'node:crypto';
 import { must } from '@hedgerow/core';
 import { parseAddress, prefixOf } from '@hedgerow/core/address';
 import { formatPoolFile } from '@hedgerow/core/internal/claims';
 import { type Pool, parsePoolSpec } from '@hedgerow/core/internal/pool';
 import { expect, test } from 'vitest';
-import type { HostParts } from '../member/runtime/parts.ts';
+import type { Host } from './host.ts';
 import { createPoolFiles } from './poolFiles.ts';
 
 type Found = Partial<
@@ -65,7 +66,7 @@ function published(spec: string, found: Found): string {
         return true;
       },
     },
-  } as unknown as HostParts;
+  } as unknown as Host;
   createPoolFiles(() => parts).write();
   return text;
 }

@@ -22,9 +22,9 @@ import {
 } from '../member/addresses/localPools.ts';
 import { prefixesWithCause, type UnavailablePrefix } from '../member/addresses/unavailable.ts';
 import { isAllocatable } from '../member/machine/poolAddresses.ts';
-import type { HostParts, PoolFiles } from '../member/runtime/parts.ts';
 import type { LocalNetwork } from '../network/index.ts';
 import { hostPrefix } from '../support/addresses.ts';
+import type { Host, PoolFiles } from './host.ts';
 
 /** The most prefixes of hosts, routers and foreign machines in one file. Plugins parse them at each ADD. */
 const maxForeignMachines = 512;
@@ -43,7 +43,7 @@ export interface PoolPublication {
 
 /** Creates the writer of the pool files. Creating it writes nothing. */
 export function createPoolFiles(
-  sources: () => PoolSources & Pick<HostParts, 'findings' | 'runDirectory'>,
+  sources: () => PoolSources & Pick<Host, 'findings' | 'runDirectory'>,
 ): PoolFiles {
   let [isComplete, isFencePublished] = [false, true];
   /** The withheld and held addresses that were last reported to the reducer, by pool name. */

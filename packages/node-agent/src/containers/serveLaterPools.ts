@@ -2,15 +2,17 @@
  * Lets a running replica of `openIpam` that has a `runDir` serve the pools for containers that its cluster gains. The
  * replica becomes a host without a restart, which would end its calls under way and cost the names a vote.
  */
+
 import { ok, type Result } from '@hedgerow/core';
-import type { HostParts, Parts } from '../member/runtime/parts.ts';
+import type { Parts } from '../member/runtime/parts.ts';
 import { rangePools } from '../member/runtime/poolKinds.ts';
 import type { Task } from '../member/runtime/tasks.ts';
 import { detach } from '../support/bugs.ts';
 import type { ContainerBlocks } from './blocks.ts';
+import type { WatchedHost } from './watchers.ts';
 
 interface Containers {
-  readonly host: HostParts | undefined;
+  readonly host: WatchedHost | undefined;
   readonly blocks: ContainerBlocks;
   openHost(hasRun: boolean): Promise<Result<void>>;
 }
@@ -26,8 +28,8 @@ export function serveLaterPools(parts: Parts, containers: Containers): Task {
     const { host } = containers;
     if (host === undefined || parts.shell.isStopped) return opened;
     // Each block opens only after a scan for addresses that are live without a claim.
-    host.tasks.kernel.start?.();
-    const { beforeReducer, afterReducer } = host.tasks.order();
+    host.watchers.kernel.start?.();
+    const { beforeReducer, afterReducer } = host.watchers.order();
     hostTasks = [...beforeReducer, ...afterReducer];
     for (const task of hostTasks) task.start?.();
     host.poolFiles.write();

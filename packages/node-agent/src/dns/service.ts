@@ -2,6 +2,7 @@
  * Writes the DNS names of the cluster's containers to the hosts files that dnsmasq serves. While the option `dns` is
  * off, the task starts no timer and queries no member.
  */
+
 import { existsSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -10,11 +11,11 @@ import { attachmentsPath, dnsProbePath } from '@hedgerow/core/internal/claims';
 import { seemsAlive } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
+import type { Host } from '../containers/host.ts';
 import { runLocation } from '../containers/locations.ts';
 import type { DnsName } from '../contract/status.ts';
 import { findOwner, locateAddress } from '../member/addresses/addressViews.ts';
-import type { HostParts } from '../member/runtime/parts.ts';
-import type { HostTasks } from '../member/runtime/tasks.ts';
+import type { Task } from '../member/runtime/tasks.ts';
 import { namedMember } from '../member/status/peers.ts';
 import { intervalTask, serializeRuns } from '../member/tasks/schedule.ts';
 import { detach, reportBug } from '../support/bugs.ts';
@@ -63,18 +64,32 @@ const retryMs = 5000;
  */
 const connectGraceMs = 5000;
 
+/** The task that serves DNS names. */
+export interface DnsNames extends Task {
+  /** Asks a member that has just connected for the names of its containers. */
+  connected(member: MemberId): void;
+  /**
+   * Call it when a member disconnects. If several members have the same DNS name, the reachable ones take precedence.
+   */
+  disconnected(): void;
+  /** Answers a member's question about the DNS names of containers. Returns undefined for any other question. */
+  answer(question: Uint8Array, from: MemberId): Uint8Array | undefined;
+  /** See `Agent.dnsNames`. */
+  list(): readonly DnsName[];
+}
+
 /**
  * Creates the task that serves the DNS names of containers. While the option `dns` is off, it answers other members
  * with an empty list.
  */
-export function serveDnsNames(parts: HostParts): HostTasks['dns'] {
+export function serveDnsNames(parts: Host): DnsNames {
   return new DnsNameService(parts);
 }
 
 type DnsJob = 'read' | 'write';
 
 class DnsNameService {
-  readonly #parts: HostParts;
+  readonly #parts: Host;
   readonly #exchange: NameExchange;
   readonly #watches: readonly TreeWatch[];
   readonly #scheduleRead = this.#createScheduler('read', () => this.#readClaims());
@@ -100,7 +115,7 @@ class DnsNameService {
    */
   #mayServe = false;
 
-  constructor(parts: HostParts) {
+  constructor(parts: Host) {
     this.#parts = parts;
     this.#exchange = new NameExchange({
       self: parts.state.key.member,
@@ -341,7 +356,7 @@ function readDelayMs(path: string | undefined): number {
 }
 
 /** Lists this node, and then the other members that have neither ended nor been revoked, by id. */
-function currentMembers({ env, state }: HostParts): readonly MemberId[] {
+function currentMembers({ env, state }: Host): readonly MemberId[] {
   const { members, admissions, registers } = env.replica;
   const self = state.key.member;
   const others = [...members.keys()].filter(
@@ -350,7 +365,7 @@ function currentMembers({ env, state }: HostParts): readonly MemberId[] {
   return [self, ...others.sort()];
 }
 
-function ownerOf(parts: HostParts, text: string): MemberId | undefined {
+function ownerOf(parts: Host, text: string): MemberId | undefined {
   const located = locateAddress(parts, text);
   if (!located.ok) return undefined;
   const { pool, address } = located.value;

@@ -124,7 +124,7 @@ async function migrate(
   if (!stored.ok) return stored;
   if (request.step === 'end') await awaitEndConfirmations(parts, pool, waitUntil);
   // Scan the host again: the import has claimed the held addresses whose containers still run.
-  if (request.step === 'imported') await parts.host?.tasks.kernel.check();
+  if (request.step === 'imported') await parts.host?.watchers.kernel.check();
   const report = migrationReport(parts, pool);
   return report === undefined
     ? refuse('not-migrating', `Pool ${pool} has no migration.`)

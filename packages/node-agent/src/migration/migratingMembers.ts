@@ -138,7 +138,7 @@ export async function answerScanRequest(parts: Parts): Promise<Uint8Array> {
 }
 
 async function scanForOrphans({ host }: Parts): Promise<ScanAnswer> {
-  const [unseen = '', pools = []] = (await host?.tasks.orphans.scan()) ?? [];
+  const [unseen = '', pools = []] = (await host?.watchers.orphans.scan()) ?? [];
   return [unseen.slice(0, maxProblemTextLength), pools];
 }
 

@@ -3,16 +3,17 @@
  * happens if the runtime never loaded the rewritten network file. The node holds these addresses and marks its import
  * as unfinished again, so that `hedgerow migration end` refuses.
  */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { contains, type Prefix, prefixOf } from '@hedgerow/core/address';
 import { isFencePending } from '@hedgerow/core/internal/cluster';
 import { type FenceStep, stageOf, subtractPrefixes } from '@hedgerow/core/internal/fence';
+import type { Host } from '../containers/host.ts';
 import { scanAddresses } from '../containers/leaks/index.ts';
 import { addressLocation } from '../containers/locations.ts';
-import type { HostParts } from '../member/runtime/parts.ts';
 import { hostPrefix } from '../support/addresses.ts';
 
-type Dependencies = Pick<HostParts, 'pools' | 'runDirectory' | 'shell'>;
+type Dependencies = Pick<Host, 'pools' | 'runDirectory' | 'shell'>;
 
 /** How often this node checks whether the migration has ended. Milliseconds. */
 export const tickMs = 200;
@@ -135,14 +136,14 @@ async function untilStored({ shell }: Dependencies): Promise<void> {
   while (isFencePending(shell.state) && performance.now() < untilMs) await sleep(20);
 }
 
-/** See `HostTasks.orphans`. */
-export async function scanAllPools(parts: HostParts): Promise<[string, string[]]> {
+/** See `OrphanWatch.scan`. */
+export async function scanAllPools(parts: Host): Promise<[string, string[]]> {
   const pools = [...parts.shell.state.fences.keys()];
   const [{ unseen: inspectionProblem = '' }, ...found] = await Promise.all([
     scanAddresses(),
     ...pools.map((pool) => holdOrphans(parts, pool)),
   ]);
-  await parts.tasks.kernel.check();
+  await parts.host?.watchers.kernel.check();
   // An unfinished import also keeps the migration open, even if this check found no orphaned address. The periodic
   // check may have found one first, and the operator may not have received that fence statement yet.
   const stillMigratingPools = pools.filter((pool, at) => found[at] || isImporting(parts, pool));

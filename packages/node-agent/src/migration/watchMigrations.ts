@@ -1,14 +1,14 @@
 /** Watches the containers of this host during and after a migration. */
 
 import { formatAddress, type Prefix } from '@hedgerow/core/address';
+import type { Host } from '../containers/host.ts';
 import {
   addressesInSandboxes,
   addressesOfHost,
   netnsPathByLiveAddress,
 } from '../containers/leaks/index.ts';
 import { effectiveCooldownMs, runLocation } from '../containers/locations.ts';
-import type { HostParts } from '../member/runtime/parts.ts';
-import type { HostTasks, Task } from '../member/runtime/tasks.ts';
+import type { Task } from '../member/runtime/tasks.ts';
 import { intervalTask, skipIfRunning } from '../member/tasks/schedule.ts';
 import {
   holdOrphans,
@@ -20,7 +20,7 @@ import {
 } from './orphans.ts';
 
 type Dependencies = Pick<
-  HostParts,
+  Host,
   'bootId' | 'env' | 'options' | 'pools' | 'reports' | 'runDirectory' | 'shell'
 >;
 
@@ -72,11 +72,18 @@ function heldPrefixes({ shell: { state } }: Dependencies, pool: string): readonl
   return state.fences.get(pool)?.held.get(state.member) ?? [];
 }
 
+/** Watches for orphaned addresses. Call `changed` when a fence has changed. */
+export interface OrphanWatch extends Task {
+  changed(): void;
+  /** Scans now. Returns what it could not inspect, and the pools whose old allocator may still run. */
+  scan(): Promise<[unseen: string, pools: string[]]>;
+}
+
 /**
  * Creates the task that looks for orphaned addresses. It scans periodically after `hedgerow import` has finished on
  * this node, and once more when the migration ends.
  */
-export function watchOrphans(parts: HostParts): HostTasks['orphans'] {
+export function watchOrphans(parts: Host): OrphanWatch {
   const watchedPrefixesByPool = new Map<string, readonly Prefix[]>();
   let lastScanMs = performance.now();
   async function check(): Promise<void> {

@@ -188,7 +188,7 @@ function forgetForeignMachines(
   slots: readonly NameInPool[],
 ): void {
   for (const { text } of host?.findings.foreign.machines ?? [])
-    if (slots.some(({ requested }) => requested.includes(text))) host?.tasks.lan.forget(text);
+    if (slots.some(({ requested }) => requested.includes(text))) host?.watchers.lan.forget(text);
 }
 
 /** Runs `work` once the register is confirmed, and no other call or write concerns these allocations. */

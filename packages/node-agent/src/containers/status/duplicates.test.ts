@@ -2,8 +2,8 @@ import { must } from '@hedgerow/core';
 import { diagnosticKey } from '@hedgerow/core/internal/diagnostics';
 import { parsePoolSpec } from '@hedgerow/core/internal/pool';
 import { expect, it } from 'vitest';
-import type { HostParts } from '../../member/runtime/parts.ts';
 import type { ForeignMachines } from '../findings.ts';
+import type { Host } from '../host.ts';
 import { foreignConflictAlarms, hostConflictAlarms } from './duplicates.ts';
 
 /** A node with one block of the LAN, whose containers have .3 and .4. Other members announce the addresses in `hosts`. */
@@ -31,7 +31,7 @@ function node(hosts: Readonly<Record<string, string>>, gone: readonly string[] =
           container: `c${address.at(-1)}`,
         })),
     },
-  } as unknown as HostParts;
+  } as unknown as Host;
   return { parts, world };
 }
 

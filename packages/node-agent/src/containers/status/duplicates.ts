@@ -2,13 +2,15 @@
  * Builds the alarm `duplicate`: a container of this node has an address that another machine uses too. An operator must
  * stop the container or that machine, because the agent cannot.
  */
+
 import { contains, overlaps, type Prefix, parseAddress, prefixOf } from '@hedgerow/core/address';
 import type { Alarm } from '@hedgerow/core/internal/cluster';
 import { alarm } from '@hedgerow/core/internal/diagnostics';
 import { hostsInPools } from '../../member/addresses/localPools.ts';
 import { announcedAddressesInPool } from '../../member/machine/poolAddresses.ts';
-import type { HostParts, Parts } from '../../member/runtime/parts.ts';
+import type { Parts } from '../../member/runtime/parts.ts';
 import type { ForeignMachines } from '../findings.ts';
+import type { Host } from '../host.ts';
 
 /** The alarms `duplicate` of all causes. */
 export function duplicateAlarms({
@@ -44,7 +46,7 @@ interface HostInOwnBlock {
   readonly prefix: Prefix;
 }
 
-type Dependencies = Pick<HostParts, 'pools' | 'env' | 'state' | 'shell' | 'runDirectory'>;
+type Dependencies = Pick<Host, 'pools' | 'env' | 'state' | 'shell' | 'runDirectory'>;
 
 /** One alarm for each container that got the address of a member's host before this agent knew of that host. */
 export function hostConflictAlarms(parts: Dependencies): readonly Alarm[] {

@@ -1,10 +1,10 @@
 /** Logs each allocation and release on this node within about two seconds. */
 
-import type { HostParts } from '../../member/runtime/parts.ts';
 import type { Task } from '../../member/runtime/tasks.ts';
 import { intervalTask, skipIfRunning } from '../../member/tasks/schedule.ts';
 import { detach } from '../../support/bugs.ts';
 import { runAllSteps, runInTurns, type Steps } from '../../support/turns.ts';
+import type { Host } from '../host.ts';
 import { runLocation } from '../locations.ts';
 import { AllocationLog, auditAllocationLog } from '../rundir/index.ts';
 
@@ -15,7 +15,7 @@ import { AllocationLog, auditAllocationLog } from '../rundir/index.ts';
 const auditIntervalSeconds = 20;
 
 /** Creates the task that logs allocations. It does nothing in an embedded agent without a logger. */
-export function logAllocations(parts: HostParts): Task {
+export function logAllocations(parts: Host): Task {
   if (parts.options.log === undefined) return {};
   const place = runLocation(parts);
   const log = new AllocationLog(place, parts.log);

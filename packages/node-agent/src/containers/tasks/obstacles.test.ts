@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import type { HostParts } from '../../member/runtime/parts.ts';
+import type { Host } from '../host.ts';
 import { watchGrantObstacles } from './ownerHints.ts';
 
 afterEach(() => void vi.useRealTimers());
@@ -11,7 +11,7 @@ test('the reason why an address request waits is written for plugins only when i
   const parts = {
     env: { replica: { members: new Map([['b', { name: 'birch' }]]), pins: { inForce: () => [] } } },
     shell: { state: { requests } },
-  } as unknown as HostParts;
+  } as unknown as Host;
   const changed = vi.fn();
   const obstacles = watchGrantObstacles(parts, changed);
   const writesAfterStep = (): number => {
@@ -38,7 +38,7 @@ test.each(['own', 'hold-down'])(
       const members = new Map([['c', { name: 'cedar' }]]);
       const replica = { members, pins, registers: { isGone: () => isGone } };
       const state = { requests: new Map([['key', request]]) };
-      const parts = { shell: { state }, env: { replica } } as unknown as HostParts;
+      const parts = { shell: { state }, env: { replica } } as unknown as Host;
       return watchGrantObstacles(parts, () => undefined).hints('lan');
     };
     expect(hints(request.block, true)).toMatchObject([

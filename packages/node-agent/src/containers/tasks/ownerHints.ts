@@ -10,9 +10,9 @@ import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { shellSafeName } from '@hedgerow/core/internal/diagnostics';
 import type { MemberBody } from '@hedgerow/core/internal/entries';
 import type { Ownership, OwnershipView } from '@hedgerow/core/internal/ownership';
-import type { HostParts } from '../../member/runtime/parts.ts';
-import type { HostTasks } from '../../member/runtime/tasks.ts';
+import type { Task } from '../../member/runtime/tasks.ts';
 import { forgottenHostText } from '../../member/wording/pins.ts';
+import type { Host } from '../host.ts';
 
 /** The most owner hints in one pool's file. */
 const maxHints = 4096;
@@ -25,8 +25,13 @@ const maxTimeShare = 0.02;
  */
 const pauseMsPerMember = 10;
 
+/** Writes the owner hints. Call `check` after each reducer step. */
+export interface OwnerHints extends Task {
+  check(): void;
+}
+
 /** Creates the task that writes the owner hints. */
-export function createOwnerHints(parts: HostParts): HostTasks['hints'] {
+export function createOwnerHints(parts: Host): OwnerHints {
   let timer: NodeJS.Timeout | undefined;
   let pauseMs = 0;
   // Write the hints at once when the reason why a requested block has not arrived changes, because a plugin is waiting.
@@ -105,10 +110,7 @@ interface ObstacleWatcher {
  * Watches the reasons why requested blocks have not arrived. It calls `changed` when they change, at most ten times a
  * second.
  */
-export function watchGrantObstacles(
-  { shell, env }: HostParts,
-  changed: () => void,
-): ObstacleWatcher {
+export function watchGrantObstacles({ shell, env }: Host, changed: () => void): ObstacleWatcher {
   let timer: NodeJS.Timeout | undefined;
   let lastReported = '';
   let isStopped = false;
@@ -142,7 +144,7 @@ export function watchGrantObstacles(
 
 /** The obstacle for a block that a forgotten member pins. It outlasts any other, so even the heir advises no retry. */
 function pinnedBlockObstacle(
-  env: HostParts['env'],
+  env: Host['env'],
   pool: string,
   block: string,
 ): { readonly kind: 'hold-down'; readonly detail: string } | undefined {

@@ -1,12 +1,13 @@
 /** Stores which containers have which addresses within about a second, and restores that record after a reboot. */
+
 import { formatAddress } from '@hedgerow/core/address';
 import { previousAddressPath } from '@hedgerow/core/internal/claims';
-import type { HostParts } from '../../member/runtime/parts.ts';
 import type { Task } from '../../member/runtime/tasks.ts';
 import { intervalTask, skipIfRunning } from '../../member/tasks/schedule.ts';
 import { announceMac } from '../../network/routes/announceMac.ts';
 import { detach } from '../../support/bugs.ts';
 import { runAllSteps, runInTurns, type Steps } from '../../support/turns.ts';
+import type { Host } from '../host.ts';
 import { runLocation } from '../locations.ts';
 import {
   blocksByClaimedAddress,
@@ -22,7 +23,7 @@ const refreshIntervalMs = 60_000;
 const addressesPerSecond = 1_000;
 
 /** Creates the task that maintains the previous addresses of all pools. It must start before a block opens. */
-export function keepPreviousAddresses(parts: HostParts): Task {
+export function keepPreviousAddresses(parts: Host): Task {
   const stopController = new AbortController();
   const context = contextOf(parts, stopController.signal);
   const { place, hasReserve } = context;
@@ -78,7 +79,7 @@ export function keepPreviousAddresses(parts: HostParts): Task {
   };
 }
 
-function contextOf(parts: HostParts, stopSignal: AbortSignal): PreviousAddressesContext {
+function contextOf(parts: Host, stopSignal: AbortSignal): PreviousAddressesContext {
   return {
     files,
     place: runLocation(parts),

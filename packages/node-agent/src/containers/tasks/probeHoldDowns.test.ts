@@ -1,10 +1,11 @@
 // Which addresses are probed, on a mocked network. tests/network/holdDownProbe.system.test.ts sends real packets.
+
 import { EventEmitter } from 'node:events';
 import { prefixOf } from '@hedgerow/core/address';
 import { durableKey } from '@hedgerow/core/internal/estate';
 import { Pools } from '@hedgerow/core/internal/membership';
 import { afterEach, expect, it, vi } from 'vitest';
-import type { HostParts } from '../../member/runtime/parts.ts';
+import type { Host } from '../host.ts';
 import type { ProbeTarget } from '../lan/index.ts';
 import { probeHoldDowns } from './probeHoldDowns.ts';
 
@@ -26,17 +27,17 @@ vi.mock('../../network/routes/networks.ts', async (original) => ({
   hostRouters: async () => [],
 }));
 vi.mock('../../member/addresses/localPools.ts', () => ({
-  withHostsExcluded: (_: HostParts, pools: unknown) => pools,
+  withHostsExcluded: (_: Host, pools: unknown) => pools,
 }));
 vi.mock('@hedgerow/core/internal/cluster', () => ({
-  holdingsToProbe: ({ register }: HostParts['shell']['state']) =>
+  holdingsToProbe: ({ register }: Host['shell']['state']) =>
     register.value.estate.holdings.filter(({ use }) => use === 'resting'),
   prefixesToProbeFirst: () => wanted.map(prefixOf),
 }));
 const wanted = vi.hoisted((): string[] => []);
 const noAuthorities = { current: [], ever: new Set<string>() };
 const info = vi.fn();
-const probeExempt: HostParts['probeExempt'] = new Map();
+const probeExempt: Host['probeExempt'] = new Map();
 afterEach(() => {
   vi.useRealTimers();
   info.mockClear();
@@ -102,7 +103,7 @@ async function reports(
       log: { info, warn: vi.fn() },
       options: { routes: 'host-gw' },
       events: new EventEmitter(),
-    } as unknown as HostParts);
+    } as unknown as Host);
     task.start?.();
     await vi.advanceTimersByTimeAsync(20_000);
     task.stop?.();
@@ -216,7 +217,7 @@ it('the hold-down probe goes via the former owner, even if a checkpoint drops th
     log: { info, warn: vi.fn() },
     options: { routes: 'host-gw' },
     events,
-  } as unknown as HostParts);
+  } as unknown as Host);
   task.start?.();
   events.emit('ownership', entries);
   entries.length = 0;

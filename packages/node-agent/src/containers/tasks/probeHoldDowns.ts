@@ -32,7 +32,6 @@ import type { Replica } from '@hedgerow/core/internal/replica';
 import * as z from 'zod';
 import { withHostsExcluded } from '../../member/addresses/localPools.ts';
 import { isExcluded } from '../../member/machine/poolAddresses.ts';
-import type { HostParts } from '../../member/runtime/parts.ts';
 import type { Task } from '../../member/runtime/tasks.ts';
 import { intervalTask } from '../../member/tasks/schedule.ts';
 import type { Route } from '../../network/index.ts';
@@ -42,6 +41,7 @@ import {
   readLocalNetwork,
   routeModeOf,
 } from '../../network/index.ts';
+import type { Host } from '../host.ts';
 import {
   filterCorrectlyRouted,
   findLink,
@@ -53,7 +53,7 @@ import {
 import { addressesToProbe, batchesOf, batchSize } from './probeTargets.ts';
 
 type Dependencies = Pick<
-  HostParts,
+  Host,
   | 'options'
   | 'log'
   | 'state'

@@ -12,10 +12,10 @@ import {
   writeVmReport,
 } from '@hedgerow/core/internal/claims';
 import { bindingsOf, isClusterSticky, nameListsOf } from '@hedgerow/core/internal/cluster';
-import type { HostParts } from '../../member/runtime/parts.ts';
-import type { HostTasks } from '../../member/runtime/tasks.ts';
+import type { Task } from '../../member/runtime/tasks.ts';
 import { stickyNamesNote } from '../../member/setup/start.ts';
 import { oncePerTurn } from '../../support/turns.ts';
+import type { Host } from '../host.ts';
 import { runLocation } from '../locations.ts';
 import { nodeFiles, watchReleases } from '../rundir/index.ts';
 import { UnmovableVmSearches } from './unmovableVms.ts';
@@ -23,8 +23,19 @@ import { UnmovableVmSearches } from './unmovableVms.ts';
 /** The least time between writes of the table of sticky names. Peers resend what a crash loses. Milliseconds. */
 const storeDelayMs = 500;
 
+/** The task that synchronizes sticky names. */
+export interface StickyNameWatch extends Task {
+  /**
+   * Reports the sticky names in the run directory to the reducer, and then tells plugins which addresses are kept. Do
+   * not call it within a step of the reducer.
+   */
+  check(): void;
+  /** Call when the reducer's table of sticky names has changed. */
+  changed(): void;
+}
+
 /** Creates the task that synchronizes sticky names. It does nothing until one of its methods is called. */
-export function watchStickyNames(parts: HostParts): HostTasks['names'] {
+export function watchStickyNames(parts: Host): StickyNameWatch {
   const { shell } = parts;
   const place = runLocation(parts);
   let lastObservation: unknown;
@@ -78,7 +89,7 @@ export function watchStickyNames(parts: HostParts): HostTasks['names'] {
   };
 }
 
-function publishToPlugins(parts: HostParts, vmSearches: UnmovableVmSearches): void {
+function publishToPlugins(parts: Host, vmSearches: UnmovableVmSearches): void {
   const place = runLocation(parts);
   const lists = nameListsOf(parts.shell.state, parts.env);
   let areListsWritten = true;
@@ -91,7 +102,7 @@ function publishToPlugins(parts: HostParts, vmSearches: UnmovableVmSearches): vo
   for (const [id, report] of vmSearches.reports()) writeVmReport(nodeFiles, place, id, report);
 }
 
-function storeBindings({ shell, state, log }: HostParts): void {
+function storeBindings({ shell, state, log }: Host): void {
   const stored = state.store.putNotes({
     [stickyNamesNote]: JSON.stringify(bindingsOf(shell.state)),
   });

@@ -6,9 +6,8 @@ import { type Condition, diagnosticKey, warningText } from '@hedgerow/core/inter
 import type { MemberBody } from '@hedgerow/core/internal/entries';
 import { isFenceInForce } from '@hedgerow/core/internal/fence';
 import { announcedAddressesInPool } from '../../member/machine/poolAddresses.ts';
-import type { HostParts } from '../../member/runtime/parts.ts';
 import { recordCheckFailure } from '../../member/runtime/taskReports.ts';
-import type { HostTasks } from '../../member/runtime/tasks.ts';
+import type { Task } from '../../member/runtime/tasks.ts';
 import { lostStateWarnings, vmWarnings } from '../../member/status/warnings.ts';
 import { intervalTask } from '../../member/tasks/schedule.ts';
 import {
@@ -24,6 +23,7 @@ import {
   withDriverBridges,
 } from '../../network/index.ts';
 import { detach } from '../../support/bugs.ts';
+import type { Host } from '../host.ts';
 import type { ClaimWithNetns } from '../leaks/claimList.ts';
 import { createOpenBlockCheck } from '../rundir/index.ts';
 import { hostConflictAlarms } from '../status/duplicates.ts';
@@ -35,7 +35,7 @@ const scanIntervalMs = 60_000;
 const debounceMs = 100;
 
 type Dependencies = Pick<
-  HostParts,
+  Host,
   | 'failedChecks'
   | 'bootId'
   | 'env'
@@ -63,11 +63,17 @@ interface Hooks {
   endRouting(): Promise<number>;
 }
 
+/** The task that watches this host's networks. */
+export interface NetworkWatch extends Task {
+  /** Inspects this host's networks now, if the task is running. */
+  check(): void;
+}
+
 /**
  * Inspects the host at the start, when pools or networks change, and periodically. New announcements are compared with
  * the last result, because an inspection starts several programs and a large cluster's members change constantly.
  */
-export function watchHost(parts: Dependencies, hooks: Hooks): HostTasks['host'] {
+export function watchHost(parts: Dependencies, hooks: Hooks): NetworkWatch {
   const { reports } = parts;
   let isRunning = false;
   const presenceSockets = createPresenceSockets();

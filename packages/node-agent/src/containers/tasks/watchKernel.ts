@@ -23,12 +23,12 @@ import { containing } from '@hedgerow/core/internal/estate';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { type PoolSources, withHostsExcluded } from '../../member/addresses/localPools.ts';
 import { effectiveHeldAddresses } from '../../member/addresses/unavailable.ts';
-import type { HostParts } from '../../member/runtime/parts.ts';
 import { recordCheckFailure } from '../../member/runtime/taskReports.ts';
-import type { HostTasks } from '../../member/runtime/tasks.ts';
+import type { Task } from '../../member/runtime/tasks.ts';
 import { intervalTask, serializeRuns } from '../../member/tasks/schedule.ts';
 import { eachInTurns } from '../../support/turns.ts';
 import { type HeldAddress, storeHeldAddresses } from '../findings.ts';
+import type { Host } from '../host.ts';
 import { type AddressScan, describeNamespace, scanAddresses } from '../leaks/index.ts';
 import { runLocation } from '../locations.ts';
 import { nodeFiles } from '../rundir/index.ts';
@@ -49,10 +49,7 @@ const [pauseFactor, maxReuseMs] = [4, 1_000];
 const maxHeldAddresses = 1_024;
 
 type Dependencies = PoolSources &
-  Pick<
-    HostParts,
-    'findings' | 'poolFiles' | 'state' | 'bootId' | 'failedChecks' | 'log' | 'reports'
-  >;
+  Pick<Host, 'findings' | 'poolFiles' | 'state' | 'bootId' | 'failedChecks' | 'log' | 'reports'>;
 
 /** The state of the task that tracks held addresses. */
 interface KernelWatchState {
@@ -61,11 +58,18 @@ interface KernelWatchState {
   readonly onDockerAddresses: () => void;
 }
 
+/** The task that tracks held addresses. */
+export interface KernelWatch extends Task {
+  /**
+   * Looks for live addresses without a claim. With `mayReuse`, it may use a very recent reading of the namespaces.
+   */
+  check(mayReuse?: boolean): Promise<void>;
+  /** Releases a held address on an operator's confirmation. */
+  release(address: string): void;
+}
+
 /** Creates the task that tracks held addresses. It begins with those that the previous start stored. */
-export function watchKernel(
-  parts: Dependencies,
-  onDockerAddresses: () => void,
-): HostTasks['kernel'] {
+export function watchKernel(parts: Dependencies, onDockerAddresses: () => void): KernelWatch {
   const watch: KernelWatchState = { isRunning: false, onDockerAddresses };
   /** The held addresses that an operator released. The task ignores them for as long as they stay live. */
   let ignored: readonly string[] = [];

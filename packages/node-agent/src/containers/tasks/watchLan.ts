@@ -9,14 +9,14 @@ import type { AddressHolder } from '../../contract/addresses.ts';
 import type { ForeignStatus } from '../../contract/status.ts';
 import { type PoolSources, withHostsExcluded } from '../../member/addresses/localPools.ts';
 import { isAllocatable } from '../../member/machine/poolAddresses.ts';
-import type { HostParts } from '../../member/runtime/parts.ts';
 import { recordCheckFailure } from '../../member/runtime/taskReports.ts';
-import type { HostTasks, Tasks } from '../../member/runtime/tasks.ts';
+import type { BlockEffect, Task, Tasks } from '../../member/runtime/tasks.ts';
 import { foreignWarnings } from '../../member/status/warnings.ts';
 import { intervalTask, serializeRuns } from '../../member/tasks/schedule.ts';
 import { routeModeOf } from '../../network/index.ts';
 import { detach } from '../../support/bugs.ts';
 import { type ForeignMachines, isMigrating, storeForeignMachines } from '../findings.ts';
+import type { Host } from '../host.ts';
 import {
   type AddressUsage,
   createContainerMacLookup,
@@ -29,6 +29,7 @@ import {
   sharedLinks,
 } from '../lan/index.ts';
 import { addressLocation } from '../locations.ts';
+import type { KernelWatch } from './watchKernel.ts';
 
 const scanIntervalMs = 1_000;
 /**
@@ -39,7 +40,7 @@ const maxBlockOpenDelayMs = 1_000;
 
 type Dependencies = PoolSources &
   Pick<
-    HostParts,
+    Host,
     | 'findings'
     | 'poolFiles'
     | 'runDirectory'
@@ -53,17 +54,26 @@ type Dependencies = PoolSources &
 
 /** The other tasks that `watchLan` calls. */
 interface TaskDependencies {
-  readonly kernel: Pick<HostTasks['kernel'], 'check'>;
+  readonly kernel: Pick<KernelWatch, 'check'>;
   readonly telling: Pick<Tasks['statusPublisher'], 'publishSoon'>;
+}
+
+/** The task that looks for foreign machines. */
+export interface LanWatch extends Task {
+  /**
+   * Calls `open` after a scan of this host's containers, and of the block's network if that is shared. Never calls it
+   * after `stop`.
+   */
+  openAfterScans(effect: BlockEffect, open: () => void): void;
+  /** Call when the networks of this host may have changed. */
+  refresh(): void;
+  forget(address: string): void;
 }
 
 /**
  * Creates the task that looks for foreign machines. It starts before the reducer, so that it checks the first block.
  */
-export function watchLan(
-  parts: Dependencies,
-  { kernel, telling }: TaskDependencies,
-): HostTasks['lan'] {
+export function watchLan(parts: Dependencies, { kernel, telling }: TaskDependencies): LanWatch {
   const { findings } = parts;
   let links = sharedLinks(parts.pools, findings.localNetwork);
   let isStopped = false;

@@ -216,7 +216,7 @@ async function localLiveAddresses(
 ): Promise<RepliesByQuery['live']> {
   const { host } = parts;
   if (host === undefined) return { rows: [] };
-  const scan = await host.tasks.scanAddresses();
+  const scan = await host.watchers.scanAddresses();
   const wanted = prefixes.map(prefixOf);
   const found = scan.addresses.filter(({ address }) =>
     wanted.some((each) => contains(each, address)),

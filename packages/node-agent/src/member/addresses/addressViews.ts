@@ -36,6 +36,7 @@ import {
 } from '@hedgerow/core/internal/cluster';
 import { containing } from '@hedgerow/core/internal/estate';
 import type { Pool } from '@hedgerow/core/internal/pool';
+import type { Host } from '../../containers/host.ts';
 import { addressLocation, effectiveCooldownMs, runLocation } from '../../containers/locations.ts';
 import { nodeFiles } from '../../containers/rundir/nodeFiles.ts';
 import type {
@@ -47,7 +48,7 @@ import type {
 import { showDurableOnlyAddress } from '../../ipam/names/sharedViews.ts';
 import { holderOf, rangeAddresses, rangeDetail } from '../../ranges/views.ts';
 import { validAddresses } from '../../support/addresses.ts';
-import type { HostParts, Parts } from '../runtime/parts.ts';
+import type { Parts } from '../runtime/parts.ts';
 import { allPools, blockPools } from '../runtime/poolKinds.ts';
 import { type PoolSources, unavailableOnNode } from './localPools.ts';
 import { causesAt, type UnavailablePrefix } from './unavailable.ts';
@@ -119,7 +120,7 @@ export async function listLocalAddresses(
 }
 
 /** What the run directory says about an address. */
-function claimOf(host: HostParts, pool: Pool, address: Address) {
+function claimOf(host: Host, pool: Pool, address: Address) {
   const [place, location] = [runLocation(host), addressLocation(pool, address)];
   const cooldown = { name: pool.name, restMs: effectiveCooldownMs(host.options, pool) };
   return {
@@ -166,7 +167,7 @@ function explainUnavailable(pool: Pool, unavailable: UnavailablePrefix): string 
  * For how much longer a sticky address is kept. If the pool's addresses follow their names across nodes, the reducer's
  * table of names has the answer; otherwise the run directory does.
  */
-export function stickyRemainingMs(parts: HostParts, pool: Pool, address: Address): number {
+export function stickyRemainingMs(parts: Host, pool: Pool, address: Address): number {
   if (!isClusterSticky(pool))
     return keptLeft(nodeFiles, runLocation(parts), pool, address, Date.now());
   const block = formatPrefix(addressLocation(pool, address).block);
@@ -199,7 +200,7 @@ export function findOwner(
 
 type Holders = ReadonlyMap<string, NonNullable<BlockAddress['holder']>>;
 
-function holdersOf({ runDirectory }: HostParts, block: Prefix): Holders {
+function holdersOf({ runDirectory }: Host, block: Prefix): Holders {
   const allocated = runDirectory.addresses((_, prefix) => covers(block, prefix));
   return new Map(allocated.map(({ address, pool: _, block: __, ...holder }) => [address, holder]));
 }

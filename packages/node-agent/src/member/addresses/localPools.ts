@@ -1,17 +1,19 @@
 /** Collects from a running node what `unavailablePrefixes` needs. */
+
 import { formatPrefix, type Prefix } from '@hedgerow/core/address';
 import type { NodeState } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { MemberBody } from '@hedgerow/core/internal/entries';
 import type { Holding } from '@hedgerow/core/internal/estate';
 import type { Pool } from '@hedgerow/core/internal/pool';
+import type { Host } from '../../containers/host.ts';
 import { announcedAddressesInPool } from '../machine/poolAddresses.ts';
-import type { HostParts, Parts } from '../runtime/parts.ts';
+import type { Parts } from '../runtime/parts.ts';
 import { prefixesWithCause, type UnavailablePrefix, unavailablePrefixes } from './unavailable.ts';
 
 /** The parts that know why an address is unavailable. */
 export type PoolSources = Pick<Parts, 'pools' | 'env' | 'shell' | 'options'> & {
-  readonly host?: Pick<HostParts, 'findings'> | undefined;
+  readonly host?: Pick<Host, 'findings'> | undefined;
 };
 
 /** The unavailable prefixes of a pool on this node. It reads only memory. */

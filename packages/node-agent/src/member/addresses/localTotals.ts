@@ -19,13 +19,14 @@ import {
 import { isClusterSticky, shownHoldings } from '@hedgerow/core/internal/cluster';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { countRanges } from '@hedgerow/core/internal/ranges';
+import type { Host } from '../../containers/host.ts';
 import { effectiveCooldownMs, runLocation } from '../../containers/locations.ts';
 import { nodeFiles } from '../../containers/rundir/nodeFiles.ts';
 import type { PoolCounts } from '../../contract/addresses.ts';
 import type { OwnRanges } from '../../ranges/ownRanges.ts';
 import { allocatableIn } from '../../ranges/views.ts';
 import type { Steps } from '../../support/turns.ts';
-import type { HostParts, Parts } from '../runtime/parts.ts';
+import type { Parts } from '../runtime/parts.ts';
 import { rangePools } from '../runtime/poolKinds.ts';
 import { stickyRemainingMs, type ViewSources } from './addressViews.ts';
 import { unavailableOnNode } from './localPools.ts';
@@ -146,11 +147,7 @@ function* poolInventories(parts: Sources): Steps<readonly PoolInventory[]> {
   return all;
 }
 
-function* inventoryOf(
-  parts: HostParts,
-  pool: Pool,
-  claimed: readonly string[],
-): Steps<PoolInventory> {
+function* inventoryOf(parts: Host, pool: Pool, claimed: readonly string[]): Steps<PoolInventory> {
   const unavailable = unavailableOnNode(parts, pool);
   const holdings = shownHoldings(parts.shell.state, parts.env.nowMs).filter(
     (holding) => holding.pool === pool.name,
@@ -228,7 +225,7 @@ function* countAddresses(pool: Pool, areas: readonly Prefix[]): Steps<bigint> {
 }
 
 /** The addresses that may be kept or in cooldown. */
-function* releasedAddresses(parts: HostParts, { name }: Pool): Generator<Address> {
+function* releasedAddresses(parts: Host, { name }: Pool): Generator<Address> {
   for (const file of namesIn(nodeFiles, `${poolsPath(runLocation(parts))}/${name}/resting`)) {
     const address = parseAddressName(file);
     if (address) yield address;

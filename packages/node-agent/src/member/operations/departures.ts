@@ -315,7 +315,7 @@ export function leave(
     if (!noteResult.ok) return noteResult;
     departures.leaveState = 'leaving';
     detach(
-      Promise.resolve(parts.host?.tasks.kernel.check()).then(() => handOverVoteAndSpace(parts)),
+      Promise.resolve(parts.host?.watchers.kernel.check()).then(() => handOverVoteAndSpace(parts)),
     );
   }
   if (mustRelease)

@@ -38,7 +38,7 @@ export function statusMethods({ parts, stopSignal }: MethodContext): StatusMetho
     askRoutes: (member) => queryRoutes(parts, member),
     askHealth: (member) => queryHealth(parts, member),
     askAlarms: (member) => queryAlarms(parts, member),
-    dnsNames: () => parts.host?.tasks.dns.list() ?? [],
+    dnsNames: () => parts.host?.watchers.dns.list() ?? [],
     map: (pool) => {
       const { view, members } = env.replica;
       const ranges = publishedRanges(env.replica);

@@ -5,11 +5,11 @@ import { must } from '@hedgerow/core';
 import { bytesOf } from '@hedgerow/core/internal/replica';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { containers } from '../../containers/feature.ts';
+import type { Host } from '../../containers/host.ts';
 import { effectiveCooldownMs, runLocation } from '../../containers/locations.ts';
 import { initCluster } from '../setup/initCluster.ts';
 import { openParts } from '../startMember.ts';
 import { type OpenedState, openState } from '../store/index.ts';
-import type { HostParts } from './parts.ts';
 
 const bootId = '01234567-89ab-cdef-0123-456789abcdef';
 let home = '';
@@ -26,11 +26,11 @@ afterEach(() => {
   rmSync(home, { recursive: true, force: true });
 });
 
-async function assembled(): Promise<HostParts> {
+async function assembled(): Promise<Host> {
   const places = { stateDir: join(home, 'state'), runDir: join(home, 'run') };
   return must(
     await openParts({ ...places, bootId, listen: [], name: 'alder' }, state, [containers()]),
-  ).host as HostParts;
+  ).host as Host;
 }
 
 it('an assembled agent opens no block, relays no gossip and does not listen before it starts', async () => {

@@ -20,6 +20,7 @@ import {
   waiting,
 } from '@hedgerow/core/internal/diagnostics';
 import { isNeverHost } from '../../containers/bootId.ts';
+import type { Host } from '../../containers/host.ts';
 import { duplicateAlarms } from '../../containers/status/duplicates.ts';
 import { withBridgeName } from '../../containers/status/hostRanges.ts';
 import type {
@@ -39,7 +40,7 @@ import { effectiveHeldAddresses } from '../addresses/unavailable.ts';
 import { isSetUpByUp, kindOfSteps } from '../runtime/audience.ts';
 import { listenAddresses } from '../runtime/network.ts';
 import { otherClusterAlarms } from '../runtime/otherClusters.ts';
-import type { HostParts, Parts } from '../runtime/parts.ts';
+import type { Parts } from '../runtime/parts.ts';
 import { blockPools, rangePools } from '../runtime/poolKinds.ts';
 import { drainStatus } from './drains.ts';
 import { noticeFields } from './notices.ts';
@@ -193,7 +194,7 @@ function withAdvice<Entry extends Waiting>(
   };
 }
 
-function waitingForMachine(parts: HostParts): readonly Waiting[] {
+function waitingForMachine(parts: Host): readonly Waiting[] {
   return [
     ...parts.runDirectory.problems(),
     ...parts.routeProblems().map(waitingForRoute),
@@ -265,12 +266,12 @@ function peersOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>): reado
   });
 }
 
-function waitingForMigrationScan({ reports }: HostParts): Status['waiting'] {
+function waitingForMigrationScan({ reports }: Host): Status['waiting'] {
   const detail = reports.migrationProblem;
   return detail === undefined ? [] : [waiting('migration', 'cannot-observe', { detail })];
 }
 
-function waitingForHeldAddresses({ env, findings, pools }: HostParts): Status['waiting'] {
+function waitingForHeldAddresses({ env, findings, pools }: Host): Status['waiting'] {
   const all = effectiveHeldAddresses(env, findings.held);
   return pools.flatMap(({ name: pool }) => {
     const addresses = all
@@ -280,7 +281,7 @@ function waitingForHeldAddresses({ env, findings, pools }: HostParts): Status['w
   });
 }
 
-function waitingForForwarding({ routeMode, pools, routes: kernel }: HostParts): Status['waiting'] {
+function waitingForForwarding({ routeMode, pools, routes: kernel }: Host): Status['waiting'] {
   if (!routeMode.writesRoutes || kernel?.turnsOnForwarding()) return [];
   const routed = pools.filter(({ routes }) => routes !== 'none');
   return forwardingProblems(routed);

@@ -9,11 +9,12 @@ import { defaultRunDir } from '@hedgerow/core/internal/claims';
 import { seemsAlive } from '@hedgerow/core/internal/cluster';
 import { encryptionLevel, levelOfPool } from '@hedgerow/core/internal/membership';
 import type { Pool } from '@hedgerow/core/internal/pool';
+import type { Host } from '../../containers/host.ts';
 import { defaultTunnelPort } from '../../contract/routing.ts';
 import { tunnelKeyOf } from '../../member/identity/keys/index.ts';
 import { hostAddresses } from '../../member/machine/host.ts';
 import { outerInterfaces } from '../../member/machine/interfaces.ts';
-import type { HostParts, Routes, StoredNode, Tunnel } from '../../member/runtime/parts.ts';
+import type { StoredNode } from '../../member/runtime/parts.ts';
 import type { Transport } from '../../member/transport/index.ts';
 import { familyOf } from '../../support/addresses.ts';
 import {
@@ -56,11 +57,12 @@ import { watchKernelEvents } from '../kernel/kernelEvents.ts';
 import { clusterKernelInputs } from './kernelInputs.ts';
 import { TunnelTracker } from './runningTunnel.ts';
 import { releaseTunnelAddresses, tunnelAddresses, usedBeforeRemoval } from './tunnelAddresses.ts';
+import type { Routes, Tunnel } from './types.ts';
 import { Underlay } from './underlay.ts';
 import { cloneEvidenceOf, WireguardSessions } from './wireguardSessions.ts';
 
 interface Dependencies
-  extends Pick<HostParts, 'options' | 'library' | 'log' | 'env' | 'shell' | 'bootId' | 'state'> {
+  extends Pick<Host, 'options' | 'library' | 'log' | 'env' | 'shell' | 'bootId' | 'state'> {
   /** The cluster id. */
   readonly network: string;
   readonly transport: Pick<Transport, 'remoteAddresses'>;
@@ -335,7 +337,7 @@ function createRouteRefresher(routes: Routes, shell: StoredNode['shell']): () =>
  * firewall rules. Resolves to the number of removed routes, and rejects if the removal fails.
  */
 export async function endRouting(
-  node: Pick<HostParts, 'options' | 'bootId' | 'state'> & { readonly pools: readonly Pool[] },
+  node: Pick<Host, 'options' | 'bootId' | 'state'> & { readonly pools: readonly Pool[] },
 ): Promise<number> {
   publishState(node.options.runDir ?? defaultRunDir, undefined);
   publishEnforcedRestrictions(node.options.runDir ?? defaultRunDir, undefined);

@@ -2,7 +2,7 @@
 
 import { defaultTunnelPort } from '../../contract/routing.ts';
 import type { TunnelStatus } from '../../contract/status.ts';
-import type { StoredNode, Tunnel } from '../../member/runtime/parts.ts';
+import type { StoredNode } from '../../member/runtime/parts.ts';
 import {
   type KernelState,
   type Outcome,
@@ -11,6 +11,7 @@ import {
   tunnelRouteBuilder,
 } from '../index.ts';
 import { announcedEndpoints } from '../tunnel/endpoint.ts';
+import type { Tunnel } from './types.ts';
 import type { Underlay } from './underlay.ts';
 import type { WireguardSessions } from './wireguardSessions.ts';
 

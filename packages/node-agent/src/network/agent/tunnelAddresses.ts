@@ -2,6 +2,7 @@
  * The pool addresses of the tunnel device, one per family. With them, replies to the host itself return through the tunnel.
  * They are allocated like a container's: the device gets one only after its claim, and loses it before its release.
  */
+
 import { isIP } from 'node:net';
 import { must } from '@hedgerow/core';
 import { type Cidr, contains, parseAddress, prefixOf } from '@hedgerow/core/address';
@@ -12,13 +13,13 @@ import { servesZone } from '@hedgerow/core/internal/pool';
 import { allocate } from '../../containers/allocator/allocate.ts';
 import { list, release } from '../../containers/allocator/allocations.ts';
 import { type AllocatorContext, nodeHost } from '../../containers/allocator/context.ts';
+import type { Host } from '../../containers/host.ts';
 import type { Held } from '../../contract/allocator.ts';
-import type { HostParts } from '../../member/runtime/parts.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { tunnelNetwork } from '../../support/holderNames.ts';
 
-type RunDirDeps = Pick<HostParts, 'options' | 'bootId'>;
-type Dependencies = RunDirDeps & Pick<HostParts, 'shell'> & { readonly pools: readonly Pool[] };
+type RunDirDeps = Pick<Host, 'options' | 'bootId'>;
+type Dependencies = RunDirDeps & Pick<Host, 'shell'> & { readonly pools: readonly Pool[] };
 
 function allocatorContext({ options, bootId }: RunDirDeps): AllocatorContext {
   const host = { ...nodeHost, bootId: () => bootId };
