@@ -6,9 +6,9 @@ import { createServer, type ServerResponse } from 'node:http';
 import { ok, type Result } from '@hedgerow/core';
 import type { Log } from '../contract/log.ts';
 import type { Status } from '../contract/status.ts';
+import { listenOn, parseEndpoint } from '../support/listen.ts';
 import { warnProgram } from '../support/warnProgram.ts';
 import type { AgentHandle } from './handle.ts';
-import { listenOn, parseEndpoint } from '../support/listen.ts';
 import type { Metrics } from './metrics.ts';
 import type { ApiServer } from './server.ts';
 

@@ -1,3 +1,4 @@
+export { type Endpoint, listenOn, parseEndpoint } from '../support/listen.ts';
 export {
   type CallArguments,
   callAgent,
@@ -8,6 +9,5 @@ export {
 } from './client.ts';
 export type { DiskConfirmation } from './handle.ts';
 export { type AgentHandle, apiSocketPath } from './handle.ts';
-export { type Endpoint, listenOn, parseEndpoint } from '../support/listen.ts';
 export type { WithBase64Signature } from './operation.ts';
 export type { TokenRequest } from './tokens.ts';

@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { Socket } from 'node:net';
 import { issueText, ok, type Result } from '@hedgerow/core';
+import { clearSocket, listenPrivately } from '../support/privateSocket.ts';
 import { jsonInTurns } from '../support/turns.ts';
 import { type AgentHandle, apiSocketPath } from './handle.ts';
 import { addJournalStream } from './journal.ts';
@@ -20,7 +21,6 @@ import {
   sendJson,
   strictValidationPaths,
 } from './router.ts';
-import { clearSocket, listenPrivately } from '../support/privateSocket.ts';
 
 /** A listener that can be closed; open requests are answered first. */
 export interface ApiServer {

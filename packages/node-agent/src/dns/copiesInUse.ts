@@ -2,8 +2,9 @@
  * Remembers the stateful services of other members that this host's containers of the same project may be using. A copy
  * that starts here later, as by a stray `compose up`, then does not take their name. It is pure.
  */
-import type { MemberFacts, MemberNames } from './claims.ts';
+
 import type { DockerContainer } from '../containers/rundir/dockerNames.ts';
+import type { MemberFacts, MemberNames } from './claims.ts';
 import { type MemberRecords, noProject } from './names.ts';
 import type { Service } from './sentCopies.ts';
 

@@ -2,10 +2,10 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { expect, it, onTestFinished } from 'vitest';
+import type { DockerContainer } from '../containers/rundir/dockerNames.ts';
 import type { MemberNames } from './claims.ts';
 import { copiesToSend } from './copies.ts';
 import { readCopies, writeCopies } from './copiesFile.ts';
-import type { DockerContainer } from '../containers/rundir/dockerNames.ts';
 import { ownContainers } from './ownContainers.ts';
 import { type NameTable, nameTable } from './table.ts';
 

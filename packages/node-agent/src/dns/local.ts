@@ -4,9 +4,6 @@ import type { RunPlace } from '@hedgerow/core/internal/claims';
 import { aliasesOf } from '@hedgerow/core/internal/claims';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
-import { nodeFiles } from '../containers/rundir/index.ts';
-import type { AddressReport } from '../contract/addresses.ts';
-import { type ContainerTraits, projectAndNamesOf, serviceOf } from './compose.ts';
 import {
   type DockerContainer,
   type DockerNamesFile,
@@ -15,6 +12,9 @@ import {
   isDockerEndpoint,
   readDockerNamesFile,
 } from '../containers/rundir/dockerNames.ts';
+import { nodeFiles } from '../containers/rundir/index.ts';
+import type { AddressReport } from '../contract/addresses.ts';
+import { type ContainerTraits, projectAndNamesOf, serviceOf } from './compose.ts';
 import {
   type AddressesByName,
   displayNameToDnsName,

@@ -1,8 +1,8 @@
 /** Tells a stopped container of this host from a removed one, also for Podman, and before Docker has started. */
 import { existsSync } from 'node:fs';
+import type { DockerContainer } from '../containers/rundir/dockerNames.ts';
 import { listDirectory } from '../support/files.ts';
 import type { OwnContainers } from './copyState.ts';
-import type { DockerContainer } from '../containers/rundir/dockerNames.ts';
 import { addressesOf } from './plainNames.ts';
 import type { AttachedContainer } from './podmanClients.ts';
 import type { Container, Service } from './sentCopies.ts';

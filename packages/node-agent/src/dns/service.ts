@@ -13,6 +13,11 @@ import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import type { Host } from '../containers/host.ts';
 import { runLocation } from '../containers/locations.ts';
+import {
+  type DockerContainer,
+  dockerNamesPath,
+  isDockerEndpoint,
+} from '../containers/rundir/dockerNames.ts';
 import type { DnsName } from '../contract/status.ts';
 import { findOwner, locateAddress } from '../member/addresses/addressViews.ts';
 import type { Task } from '../member/runtime/tasks.ts';
@@ -32,7 +37,6 @@ import {
   writeCopies,
   writeCopiesInUse,
 } from './copiesFile.ts';
-import { type DockerContainer, dockerNamesPath, isDockerEndpoint } from '../containers/rundir/dockerNames.ts';
 import { NameExchange } from './exchange.ts';
 import { clearHosts, readHosts, writeHosts } from './hostsFiles.ts';
 import { localNames, servedMembers } from './local.ts';

@@ -2,12 +2,12 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { expect, it, onTestFinished } from 'vitest';
+import type { DockerContainer } from '../containers/rundir/dockerNames.ts';
 import { type MemberNames, type NameClaim, unservedClaimMs } from './claims.ts';
 import { readClaims, writeClaims } from './claimsFile.ts';
 import { removedClaimWarningMs } from './conflicts.ts';
 import { readCopiesInUse, writeCopiesInUse } from './copiesFile.ts';
 import { projectStartMs } from './copiesInUse.ts';
-import type { DockerContainer } from '../containers/rundir/dockerNames.ts';
 import type { Project } from './names.ts';
 import { ownContainers } from './ownContainers.ts';
 import { claimsToSend, receivedClaims, type SentClaim } from './sentClaims.ts';

@@ -85,7 +85,9 @@ export async function foundCluster(
   const { initWithKey } = await import('../../member/index.ts');
   const { tokenWarnings } = await import('../../member/identity/token/index.ts');
   const { firstToken } = await import('../firstToken.ts');
-  const { checkBeforeInit, skipsLiveAddressCheck } = await import('../../containers/commands/earlierCluster.ts');
+  const { checkBeforeInit, skipsLiveAddressCheck } = await import(
+    '../../containers/commands/earlierCluster.ts'
+  );
   const { checkFirstPoolsUnused } = await import('../../containers/commands/liveAddresses.ts');
   const precheck = checkBeforeInit(context, pools.value);
   if (!precheck.ok) return precheck;

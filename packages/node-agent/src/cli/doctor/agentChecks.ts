@@ -11,14 +11,14 @@ import {
   servesContainers,
 } from '../../member/wording/conditions.ts';
 import { overlapOutage } from '../../member/wording/overlapOutage.ts';
+import { hostsBehind } from '../../network/doctor/shadowedAddresses.ts';
 import { isDriverlessOverlap } from '../../runtimes/doctor/driverlessNetworks.ts';
+import { enableAgentCommand } from '../../runtimes/doctor/services.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { formatList, plural, roundedDurationText } from '../../support/text.ts';
 import { checkConnections } from './connections.ts';
 import type { AgentFacts, DirectoryFacts, Facts } from './facts.ts';
 import { type Finding, faultFinding, okFinding, skippedFinding, toFinding } from './findings.ts';
-import { enableAgentCommand } from '../../runtimes/doctor/services.ts';
-import { hostsBehind } from '../../network/doctor/shadowedAddresses.ts';
 
 /** `doctor` reports a disk with fewer free bytes than this, because a busy node would fill it within hours. */
 const minFreeBytes = 100 * 1024 * 1024;

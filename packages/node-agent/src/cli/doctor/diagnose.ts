@@ -5,6 +5,12 @@ import { checkNames } from '../../dns/doctor/checks.ts';
 import { isRemoved, servesContainers } from '../../member/wording/conditions.ts';
 import { checkSavedRulesets } from '../../network/doctor/firewall/savedRuleset.ts';
 import { checkTransit } from '../../network/doctor/firewall/transit.ts';
+import {
+  checkBridges,
+  checkFirewall,
+  checkForwarding,
+  checkRoutes,
+} from '../../network/doctor/hostChecks.ts';
 import { checkIsolation } from '../../network/doctor/isolation.ts';
 import { checkKernel } from '../../network/doctor/kernel.ts';
 import { checkPackets } from '../../network/doctor/packets/check.ts';
@@ -12,6 +18,7 @@ import { checkTunnel } from '../../network/doctor/tunnel.ts';
 import { checkNetworks, checkPlugin } from '../../runtimes/doctor/cniChecks.ts';
 import { checkDriverlessNetworks } from '../../runtimes/doctor/driverlessNetworks.ts';
 import { checkKernelModules, checkRuntimes } from '../../runtimes/doctor/runtimes.ts';
+import { checkServices } from '../../runtimes/doctor/services.ts';
 import { withFlagNames } from '../flagNames.ts';
 import {
   checkAgent,
@@ -28,8 +35,6 @@ import {
 import { checkDuplicates } from './duplicates.ts';
 import type { AgentFacts, Facts } from './facts.ts';
 import { type Finding, type FindingWithCheckName, skippedFinding } from './findings.ts';
-import { checkBridges, checkFirewall, checkForwarding, checkRoutes } from '../../network/doctor/hostChecks.ts';
-import { checkServices } from '../../runtimes/doctor/services.ts';
 
 /** Returns at least one finding, unless the check does not apply to this host. */
 type Check = (facts: Facts) => readonly Finding[];

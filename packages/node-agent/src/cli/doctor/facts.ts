@@ -14,9 +14,9 @@ import type {
   PacketFacts,
 } from '../../network/doctor/packets/types.ts';
 import type { KernelDifference } from '../../network/index.ts';
+import type { MissingModule } from '../../network/setup/kernelModules.ts';
 import type { Runtime, StoredNetwork } from '../../runtimes/setup/runtime.ts';
 import type { Config } from '../config/index.ts';
-import type { MissingModule } from '../../network/setup/kernelModules.ts';
 
 /** All facts about a host that the checks of `hedgerow doctor` use. */
 export interface Facts {

@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { gatherCni } from '../../runtimes/doctor/gatherCni.ts';
+import { gatherServices } from '../../runtimes/doctor/services.ts';
 import type { Host } from '../system/host.ts';
 import { envIn, runCommand } from '../testCli.ts';
 import type { Diagnosis } from './diagnose.ts';
 import type { Facts } from './facts.ts';
-import { gatherServices } from '../../runtimes/doctor/services.ts';
 
 let base = '';
 beforeEach(() => {

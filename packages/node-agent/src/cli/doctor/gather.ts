@@ -10,26 +10,28 @@ import { libraryOpenerOf } from '../../containers/rundir/libraryMarker.ts';
 import { noticesOf } from '../../contract/notices.ts';
 import type { NodeReport } from '../../contract/status.ts';
 import { gatherDnsFacts } from '../../dns/doctor/gather.ts';
+import { lookUp } from '../../dns/doctor/lookup.ts';
 import { gatherFirewall } from '../../network/doctor/firewall/gather.ts';
 import { unloadableRulesets } from '../../network/doctor/firewall/savedRuleset.ts';
 import { gatherTransitDrops } from '../../network/doctor/firewall/transit.ts';
+import { bridgeSysctls } from '../../network/doctor/hostChecks.ts';
 import { gatherKernelDifferences, gatherMissingModules } from '../../network/doctor/kernel.ts';
 import { gatherPackets } from '../../network/doctor/packets/gather.ts';
-import { lookUp } from '../../dns/doctor/lookup.ts';
 import { hostNamespace } from '../../network/doctor/packets/namespace.ts';
 import { answersInTunnel } from '../../network/doctor/packets/tunnelNeighbour.ts';
 import { forwardingSysctls, readSysctl } from '../../network/forwarding.ts';
 import { publishedState, realKernel, routeModeOf, scriptFile } from '../../network/index.ts';
+import { neededModules } from '../../network/setup/kernelModules.ts';
 import { gatherDriverlessNetworks } from '../../runtimes/doctor/driverlessNetworks.ts';
 import { type CniDirectories, gatherCni } from '../../runtimes/doctor/gatherCni.ts';
 import { gatherRuntimes } from '../../runtimes/doctor/runtimes.ts';
+import { gatherServices } from '../../runtimes/doctor/services.ts';
 import { version } from '../../support/version.ts';
 import type { Config } from '../config/index.ts';
 import { defaultStateDir, upConfigFile, upDoneFile } from '../config/paths.ts';
 import { detectEnvironment } from '../environment.ts';
 import { explainMissingAgent } from '../missingAgent.ts';
 import { type Host, hasService } from '../system/host.ts';
-import { neededModules } from '../../network/setup/kernelModules.ts';
 import { installAdvice } from '../system/packages.ts';
 import { awaitsConfirmDisk } from '../text/healthText.ts';
 import { endpointOf, tryConnect } from './dial.ts';
@@ -44,8 +46,6 @@ import {
   runDirProblem,
 } from './gatherHost.ts';
 import { inspectState, wasSetUpByUp } from './gatherState.ts';
-import { bridgeSysctls } from '../../network/doctor/hostChecks.ts';
-import { gatherServices } from '../../runtimes/doctor/services.ts';
 
 /** The most peer addresses to try. Each attempt can take 1.5 s. */
 const maxDialAttempts = 16;

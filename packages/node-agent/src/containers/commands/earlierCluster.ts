@@ -14,12 +14,12 @@ import {
 } from '@hedgerow/core/internal/claims';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Command } from 'commander';
-import { machineNamespaces, namespaceState } from '../leaks/index.ts';
-import { nodeFiles, readBootId } from '../rundir/index.ts';
+import type { CommandContext } from '../../cli/commands/types.ts';
 import { decodeToken } from '../../member/identity/token/index.ts';
 import { checkStateDirUnused } from '../../member/store/index.ts';
 import { formatList } from '../../support/text.ts';
-import type { CommandContext } from '../../cli/commands/types.ts';
+import { machineNamespaces, namespaceState } from '../leaks/index.ts';
+import { nodeFiles, readBootId } from '../rundir/index.ts';
 
 /** An address that a container or a pod has now. */
 export interface LiveAddress {

@@ -7,10 +7,10 @@ import { type Cidr, formatAddress, formatPrefix, parseAddress } from '@hedgerow/
 import { addedPrefixes } from '@hedgerow/core/internal/entries';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { callAgent } from '../../api/index.ts';
-import { scanAddresses } from '../leaks/index.ts';
 import type { GrowthPlan } from '../../contract/pools.ts';
 import { isAllocatable } from '../../member/machine/poolAddresses.ts';
 import { formatList, nameOrId } from '../../support/text.ts';
+import { scanAddresses } from '../leaks/index.ts';
 import { type LiveAddress, liveAddressesText } from './earlierCluster.ts';
 
 /** The addresses that a search found, and the machines that it could not inspect fully, each with the reason. */

@@ -33,10 +33,10 @@ import type {
   PodUse,
   ReleaseReport,
 } from '../../contract/addresses.ts';
-import { type DockerNames, endpointKey, readDockerNames } from './dockerNames.ts';
 import { hostPrefix } from '../../support/addresses.ts';
 import { eachInTurns, runAllSteps, runInTurns, type Steps } from '../../support/turns.ts';
 import type { ClaimLister, Namespaces } from '../leaks/index.ts';
+import { type DockerNames, endpointKey, readDockerNames } from './dockerNames.ts';
 import type { DurableAddresses } from './durable.ts';
 import { type AddressInBlock, holderOf, releaseAllocation } from './holder.ts';
 

@@ -5,7 +5,6 @@ import { dnsHostsPath } from '@hedgerow/core/internal/claims';
 import { callAgent } from '../../api/index.ts';
 import type { Facts } from '../../cli/doctor/facts.ts';
 import type { Host } from '../../cli/system/host.ts';
-import { lookUp } from './lookup.ts';
 import { hostNamespace } from '../../network/doctor/packets/namespace.ts';
 import type { NameRecord } from '../names.ts';
 import {
@@ -14,6 +13,7 @@ import {
   runningContainers,
 } from './containerResolvers.ts';
 import type { ContainerLookup, DnsNameFacts } from './facts.ts';
+import { lookUp } from './lookup.ts';
 
 /** The most containers to look up from. Containers with the same name servers and gateway count once. */
 const maxLookups = 8;

@@ -1,9 +1,9 @@
 /** Looks up a name in the domain of containers. The firewall rules divert the query, so it never leaves the host. */
 import { dnsDomain } from '@hedgerow/core/internal/claims';
-import { type NameRecord, probeRecord } from '../names.ts';
-import { familyOf } from '../../support/addresses.ts';
 import type { ProbeOrigin } from '../../network/doctor/packets/namespace.ts';
 import type { DnsLookupResult } from '../../network/doctor/packets/types.ts';
+import { familyOf } from '../../support/addresses.ts';
+import { type NameRecord, probeRecord } from '../names.ts';
 
 const lookupScript = `
 const [name, type, ...servers] = process.argv.slice(1);

@@ -176,7 +176,9 @@ async function checkNoPods(
   client: KubernetesClient,
   pools: readonly Pool[],
 ): Promise<Result<void>> {
-  const { checkBeforeInit, ignoresLiveAddresses } = await import('../../containers/commands/earlierCluster.ts');
+  const { checkBeforeInit, ignoresLiveAddresses } = await import(
+    '../../containers/commands/earlierCluster.ts'
+  );
   const localCheck = checkBeforeInit(context, pools);
   if (!localCheck.ok || ignoresLiveAddresses(context.command)) return localCheck;
   const pods = await readPodAddresses(client);
@@ -193,7 +195,9 @@ export async function checkNoPodInPools(
   pods: readonly PodAddress[],
   pools: readonly Pool[],
 ): Promise<Result<void>> {
-  const { addressesInPools, liveAddressesText } = await import('../../containers/commands/earlierCluster.ts');
+  const { addressesInPools, liveAddressesText } = await import(
+    '../../containers/commands/earlierCluster.ts'
+  );
   const live = pods.flatMap((pod) =>
     pod.isStale ? [] : { ...pod, holder: pod.node ? `${pod.holder} on ${pod.node}` : pod.holder },
   );

@@ -6,9 +6,9 @@ import { readFileSync } from 'node:fs';
 import { type Address, contains, formatAddress, prefixOf } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { findRemoteMachines } from '../../containers/lan/index.ts';
-import { hasOwnRoutes } from '../index.ts';
 import { validAddresses } from '../../support/addresses.ts';
 import { formatList } from '../../support/text.ts';
+import { hasOwnRoutes } from '../index.ts';
 
 const maxListedMachines = 3;
 

@@ -1,10 +1,10 @@
 /** Finds out whether this host's tunnel would use a public address, where no default may send clear text. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import ipaddr from 'ipaddr.js';
-import { hostAddresses } from '../../member/machine/host.ts';
-import { configuredEndpoints, outerFamily } from '../tunnel/endpoint.ts';
-import { familyOf } from '../../support/addresses.ts';
 import type { Config } from '../../cli/config/index.ts';
+import { hostAddresses } from '../../member/machine/host.ts';
+import { familyOf } from '../../support/addresses.ts';
+import { configuredEndpoints, outerFamily } from '../tunnel/endpoint.ts';
 
 type EndpointConfig = Pick<Config, 'nodeAddress' | 'advertise'>;
 

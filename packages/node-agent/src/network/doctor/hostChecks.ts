@@ -3,23 +3,25 @@
 import { isIP } from 'node:net';
 import { prefixOf } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/internal/pool';
+import type { Facts } from '../../cli/doctor/facts.ts';
+import {
+  type Finding,
+  faultFinding,
+  okFinding,
+  skippedFinding,
+  toFinding,
+} from '../../cli/doctor/findings.ts';
 import { defaultExportTable } from '../../contract/routing.ts';
 import type { Status } from '../../contract/status.ts';
-import {
-  type ForwardChain,
-  firewalldCommand,
-  predictVerdict,
-} from './firewall/chains.ts';
-import { findBlockingDropRule } from './firewall/restrictions.ts';
-import { ufwBlocks } from './firewall/ufw.ts';
-import type { ProbedPaths } from './packets/types.ts';
+import { familyOf } from '../../support/addresses.ts';
+import { plural, shellQuote } from '../../support/text.ts';
 import { forwardingSysctls } from '../forwarding.ts';
 import { routeModeOf } from '../index.ts';
 import { innerVxlanPort, wireguardDeviceName } from '../tunnel/carrier.ts';
-import { familyOf } from '../../support/addresses.ts';
-import { plural, shellQuote } from '../../support/text.ts';
-import type { Facts } from '../../cli/doctor/facts.ts';
-import { type Finding, faultFinding, okFinding, skippedFinding, toFinding } from '../../cli/doctor/findings.ts';
+import { type ForwardChain, firewalldCommand, predictVerdict } from './firewall/chains.ts';
+import { findBlockingDropRule } from './firewall/restrictions.ts';
+import { ufwBlocks } from './firewall/ufw.ts';
+import type { ProbedPaths } from './packets/types.ts';
 import { areShadowed } from './shadowedAddresses.ts';
 
 /** The names of the sysctls for a bridge's proxy ARP and its delay. */

@@ -4,17 +4,17 @@ import type { Facts } from '../../cli/doctor/facts.ts';
 import { type Finding, faultFinding, okFinding } from '../../cli/doctor/findings.ts';
 import type { Host } from '../../cli/system/host.ts';
 import {
-  defaultTrials,
-  type MissingModule,
-  missingModules,
-  wireguardTrial,
-} from '../setup/kernelModules.ts';
-import {
   type KernelDifference,
   type KernelPartName,
   kernelDifferences,
   publishedState,
 } from '../index.ts';
+import {
+  defaultTrials,
+  type MissingModule,
+  missingModules,
+  wireguardTrial,
+} from '../setup/kernelModules.ts';
 
 /** How long `doctor` waits for a running agent to repair a difference. A busy host needs several seconds. */
 const repairTimeoutMs = 8_000;

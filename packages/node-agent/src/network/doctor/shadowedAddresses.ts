@@ -1,8 +1,8 @@
 /** Recognizes the addresses that this host sends to another network, so that no check blames the tunnel for them. */
 import { covers, prefixOf } from '@hedgerow/core/address';
+import type { Facts } from '../../cli/doctor/facts.ts';
 import type { StatusNotice } from '../../contract/status.ts';
 import { withPrefixLength } from '../../support/addresses.ts';
-import type { Facts } from '../../cli/doctor/facts.ts';
 
 /** True if the warning is about a network or a route of this host that takes the packets for this address. */
 function shadows({ code, cause, args }: StatusNotice, address: string): boolean {

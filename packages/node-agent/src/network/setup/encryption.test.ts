@@ -1,10 +1,17 @@
 // `up` and the encrypted tunnel, on a fake host.
 import { must } from '@hedgerow/core';
 import { beforeEach, expect, it } from 'vitest';
+import { gatherUpFacts } from '../../cli/commands/up/facts.ts';
+import {
+  FakeHost,
+  hostThatIsUp,
+  refusalOf,
+  token,
+  up,
+  upPlan,
+} from '../../cli/commands/up/testHost.ts';
 import { clearTextFile, upConfigFile } from '../../cli/config/paths.ts';
 import { checkEncryption } from './encryption.ts';
-import { gatherUpFacts } from '../../cli/commands/up/facts.ts';
-import { FakeHost, hostThatIsUp, refusalOf, token, up, upPlan } from '../../cli/commands/up/testHost.ts';
 
 const flags = { routes: 'wireguard' };
 const publicAddress = '11.0.0.1';

@@ -1,16 +1,16 @@
 /** What `up` does for the encrypted tunnel: it chooses it for a public address, checks that it can work, and adopts it from other hosts. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { wireguardObstacle } from '../commands/wireguard.ts';
-import { defaultUpMode, routeModeOf } from '../index.ts';
-import { envVariableName } from '../../cli/config/index.ts';
-import { clearTextFile } from '../../cli/config/paths.ts';
-import type { Host } from '../../cli/system/host.ts';
-import { writeOwnFiles } from '../../cli/system/ownFiles.ts';
 import type { UpFacts } from '../../cli/commands/up/facts.ts';
 import { stillMemberText } from '../../cli/commands/up/membership.ts';
 import type { UpRequest } from '../../cli/commands/up/request.ts';
 import type { Step } from '../../cli/commands/up/runner.ts';
 import { mergeSettings, type Settings, storeSettings } from '../../cli/commands/up/settings.ts';
+import { envVariableName } from '../../cli/config/index.ts';
+import { clearTextFile } from '../../cli/config/paths.ts';
+import type { Host } from '../../cli/system/host.ts';
+import { writeOwnFiles } from '../../cli/system/ownFiles.ts';
+import { wireguardObstacle } from '../commands/wireguard.ts';
+import { defaultUpMode, routeModeOf } from '../index.ts';
 
 function isEncryptedRouteMode(settings: Settings): boolean {
   return routeModeOf({ routes: String(settings['routes']).toLowerCase() }).encrypts;

@@ -1,8 +1,6 @@
 // Who is in charge of the firewall after `up`, on a new host and on one that 0.2.0 set up.
 import { must, refuse } from '@hedgerow/core';
 import { expect, it } from 'vitest';
-import { scriptFile } from '../index.ts';
-import { upConfigFile, upDoneFile } from '../../cli/config/paths.ts';
 import { gatherSettings } from '../../cli/commands/up/settings.ts';
 import {
   FakeHost,
@@ -13,6 +11,8 @@ import {
   up,
   upPlan,
 } from '../../cli/commands/up/testHost.ts';
+import { upConfigFile, upDoneFile } from '../../cli/config/paths.ts';
+import { scriptFile } from '../index.ts';
 
 it('up replaces the unedited forwarding script of 0.2.0 with the forwarding option', async () => {
   const host = await hostWithScript();

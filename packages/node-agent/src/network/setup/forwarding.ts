@@ -4,13 +4,13 @@
  */
 import { basename } from 'node:path';
 import { ok, type Result } from '@hedgerow/core';
-import { scriptFile } from '../index.ts';
+import type { Step } from '../../cli/commands/up/runner.ts';
+import type { SettingsFacts } from '../../cli/commands/up/settings.ts';
 import { upDoneFile } from '../../cli/config/paths.ts';
 import { parseBoolean } from '../../cli/config/values.ts';
 import { type Host, systemctl } from '../../cli/system/host.ts';
 import { isUserFile, ownPaths, writeOwnFiles } from '../../cli/system/ownFiles.ts';
-import type { Step } from '../../cli/commands/up/runner.ts';
-import type { SettingsFacts } from '../../cli/commands/up/settings.ts';
+import { scriptFile } from '../index.ts';
 
 /** The systemd unit that runs the firewall script of 0.2.0 at boot. */
 const legacyScriptUnit = 'hedgerow-forwarding.service';

@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ok } from '@hedgerow/core';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { refusalOf } from '../../cli/commands/up/testHost.ts';
 import { type KernelState, publishState, unmanagedState } from '../index.ts';
 import { FakeKernel } from '../testKernel.ts';
 import { waitForForwarding } from './forwardingWait.ts';
-import { refusalOf } from '../../cli/commands/up/testHost.ts';
 
 const unmanaged = unmanagedState('sha256:abcdef', []);
 const forwarding: KernelState = {

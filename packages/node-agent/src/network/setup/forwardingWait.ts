@@ -1,5 +1,6 @@
 /** `up` waits here until the kernel has the firewall rules and forwarding settings that the agent wants. */
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { waitFor } from '../../cli/agentCalls.ts';
 import {
   differencesFrom,
   type KernelAccess,
@@ -7,7 +8,6 @@ import {
   publishedState,
   realKernel,
 } from '../index.ts';
-import { waitFor } from '../../cli/agentCalls.ts';
 
 /**
  * The shortest wait, whatever `--timeout` says. It exceeds the interval at which the agent checks the kernel, because

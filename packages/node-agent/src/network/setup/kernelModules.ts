@@ -1,10 +1,10 @@
 /** Finds missing kernel modules by using each in an empty network namespace. Lists of modules miss built-in and blocked ones. */
 
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { routeModeOf } from '../index.ts';
 import { parseBoolean } from '../../cli/config/values.ts';
 import type { Host } from '../../cli/system/host.ts';
 import { installAdvice } from '../../cli/system/packages.ts';
+import { routeModeOf } from '../index.ts';
 
 /** The feature that needs a kernel module. */
 type ModuleUse = 'containers' | 'tunnel' | 'forwarding';

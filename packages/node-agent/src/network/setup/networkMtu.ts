@@ -1,10 +1,10 @@
 /** Chooses the MTU of the networks that `up` creates. A container with a larger one than the tunnel loses its first large datagram. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { callAgent } from '../../api/index.ts';
+import { waitFor } from '../../cli/agentCalls.ts';
 import { publishedState, realKernel } from '../index.ts';
 import { readShowCommandRows } from '../kernel/access.ts';
 import { defaultMtu, type LinkRow, mtuOf } from '../tunnel/device.ts';
-import { waitFor } from '../../cli/agentCalls.ts';
 import { minWaitMs } from './forwardingWait.ts';
 
 /** Returns the MTU of the agent's tunnel, or undefined if there is none or the runtimes' default fits. Code: `install`. */

@@ -25,9 +25,7 @@ it('the Docker driver starts without the full command line if no flag, variable 
 });
 
 it("the Docker driver's entry point imports no third-party package but zod, and no agent, store or protocol code", async () => {
-  const inputs = await listImportedModules(
-    new URL('./dockerMain.ts', import.meta.url),
-  );
+  const inputs = await listImportedModules(new URL('./dockerMain.ts', import.meta.url));
   expect(inputs.filter((path) => path.includes('node_modules') && !path.includes('/zod/'))).toEqual(
     [],
   );

@@ -3,8 +3,8 @@
  * line's parsers, which take more memory than the driver. When in doubt it loads them, which costs only memory.
  */
 
-import { readInputText } from '../../support/inputFile.ts';
 import { defaultConfigFile, upConfigFile } from '../../cli/config/paths.ts';
+import { readInputText } from '../../support/inputFile.ts';
 
 /** Matches the name of an option that affects the driver, outside YAML comments. */
 const driverOptionPattern = /^[^#\n]*\b(run|state|log[-_]*level|json)\b/im;

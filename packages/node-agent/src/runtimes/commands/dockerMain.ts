@@ -4,9 +4,9 @@
  */
 import { defaultRunDir } from '@hedgerow/core/internal/claims';
 import { defaultStateDir } from '../../cli/config/paths.ts';
-import { usesOnlyDriverDefaults } from './defaultStart.ts';
 import { processIo, writeLine } from '../../cli/io.ts';
 import { defaultCheckIntervalMs, defaultEngineSocket, runDriver } from '../docker/index.ts';
+import { usesOnlyDriverDefaults } from './defaultStart.ts';
 
 const stderrDescriptor = 2;
 

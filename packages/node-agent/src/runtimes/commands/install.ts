@@ -6,6 +6,13 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Command } from 'commander';
+import type { CommandContext, CommandSpec } from '../../cli/commands/types.ts';
+import { detectEnvironment, isInContainer } from '../../cli/environment.ts';
+import { checkDirectory, installFile } from '../../cli/installFile.ts';
+import { printResult } from '../../cli/output.ts';
+import { removeDurably } from '../../support/disk.ts';
+import { fileErrorText } from '../../support/fileErrorText.ts';
+import { readInputText } from '../../support/inputFile.ts';
 import {
   earlierNetworkWarning,
   installStandardPlugins,
@@ -13,13 +20,6 @@ import {
   networkFilesUsing,
   pluginsOf,
 } from './cniPlugins.ts';
-import { removeDurably } from '../../support/disk.ts';
-import { fileErrorText } from '../../support/fileErrorText.ts';
-import { readInputText } from '../../support/inputFile.ts';
-import { detectEnvironment, isInContainer } from '../../cli/environment.ts';
-import { checkDirectory, installFile } from '../../cli/installFile.ts';
-import { printResult } from '../../cli/output.ts';
-import type { CommandContext, CommandSpec } from '../../cli/commands/types.ts';
 
 /** Each program's installed name, with its paths relative to this bundle: in a checkout, and in the packages. */
 const bundledPathsByProgram = {

@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result } from '@hedgerow/core';
 import { openAllocator } from '../../containers/allocator/index.ts';
+import { NameWatcher } from '../../dns/commands/docker/names.ts';
 import type { Log } from '../../member/index.ts';
 import { blockAvailability, Retry, retryTickMs } from '../restart/retry.ts';
 import { StartLog } from '../restart/startLog.ts';
@@ -10,7 +11,6 @@ import { RestrictedNetworkWatcher } from './closedNetworks.ts';
 import { defaultSocket } from './defaults.ts';
 import { readNetworks } from './engine.ts';
 import { createLeakCheck } from './leakCheck.ts';
-import { NameWatcher } from '../../dns/commands/docker/names.ts';
 import { releasePool, requestPool } from './pools.ts';
 import { UnnamedContainers } from './previous.ts';
 import { startRefusedContainers } from './refused.ts';

@@ -3,12 +3,12 @@ import { covers, formatPrefix, type Prefix, prefixOf } from '@hedgerow/core/addr
 import type { FencedPool } from '@hedgerow/core/internal/fence';
 import type { DriverlessNetwork, Facts } from '../../cli/doctor/facts.ts';
 import { type Finding, faultFinding } from '../../cli/doctor/findings.ts';
-import { recreationRemedy } from './recreateNetwork.ts';
 import type { Host } from '../../cli/system/host.ts';
 import { parseRanges } from '../../cli/system/ranges.ts';
 import type { StatusNotice } from '../../contract/status.ts';
 import { servesContainersIn } from '../../member/wording/overlapOutage.ts';
 import { bridgeOf, type DockerNetwork } from '../setup/docker.ts';
+import { recreationRemedy } from './recreateNetwork.ts';
 
 /** Asks Docker only if `up` has found it, or if the agent has seen one of its bridges in a pool. */
 export async function gatherDriverlessNetworks(

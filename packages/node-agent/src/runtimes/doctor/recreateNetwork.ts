@@ -1,10 +1,10 @@
 /** The commands that create a Docker network again, and keep its containers. */
 
+import type { Host } from '../../cli/system/host.ts';
+import { shellQuote } from '../../support/text.ts';
 import type { DockerNetwork } from '../setup/docker.ts';
 import { backendOptions, missingBackendOption } from '../setup/dockerFirewall.ts';
 import { networkName } from '../setup/runtime.ts';
-import { shellQuote } from '../../support/text.ts';
-import type { Host } from '../../cli/system/host.ts';
 
 interface Container {
   readonly Name: string;

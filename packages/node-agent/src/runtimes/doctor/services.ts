@@ -1,10 +1,11 @@
 /** Checks the services that containers need: that Docker's driver answers now, and that systemd starts each of them at the next boot. */
+
+import type { Facts, RuntimeFacts, ServiceFacts } from '../../cli/doctor/facts.ts';
+import { type Finding, faultFinding } from '../../cli/doctor/findings.ts';
+import { type Host, hasService } from '../../cli/system/host.ts';
 import { defaultSocket } from '../docker/defaults.ts';
 import { callEngine } from '../docker/engine.ts';
 import { hasPluginSpec } from '../setup/docker.ts';
-import { type Host, hasService } from '../../cli/system/host.ts';
-import type { Facts, RuntimeFacts, ServiceFacts } from '../../cli/doctor/facts.ts';
-import { type Finding, faultFinding } from '../../cli/doctor/findings.ts';
 
 const agentUnit = 'hedgerow.service';
 const podmanUnit = 'hedgerow-podman.service';

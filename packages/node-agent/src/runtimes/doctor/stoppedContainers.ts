@@ -2,10 +2,10 @@
 
 import type { RemovedNetwork, RuntimeFacts } from '../../cli/doctor/facts.ts';
 import type { Host } from '../../cli/system/host.ts';
-import { networkPools, servesHost } from '../setup/networkPools.ts';
 import type { PoolReport } from '../../contract/pools.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { isDisconnected, type StoppedContainer, scanContainers } from '../setup/dockerStopped.ts';
+import { networkPools, servesHost } from '../setup/networkPools.ts';
 import { networkName, type StoredNetwork } from '../setup/runtime.ts';
 
 /** `networks` are Docker's networks that use the driver. Returns no facts if Docker does not answer. */

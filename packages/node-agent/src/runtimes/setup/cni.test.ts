@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
+import { FakeHost } from '../../cli/commands/up/testHost.ts';
 import { findCni } from './cni.ts';
 import { readCniFiles } from './cniFiles.ts';
-import { FakeHost } from '../../cli/commands/up/testHost.ts';
 
 it.each([
   [['nerdctl', 'ctr'], false, /^nerdctl /],

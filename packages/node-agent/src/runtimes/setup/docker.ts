@@ -3,7 +3,6 @@
 import { type Result, refuse } from '@hedgerow/core';
 import { overlaps, prefixOf } from '@hedgerow/core/address';
 import { type Host, systemctl } from '../../cli/system/host.ts';
-import { networkPools } from './networkPools.ts';
 import { writeOwnFiles } from '../../cli/system/ownFiles.ts';
 import { parseRanges, type UsedRange } from '../../cli/system/ranges.ts';
 import type { PoolReport } from '../../contract/pools.ts';
@@ -15,6 +14,7 @@ import { fitsPool } from '../docker/poolId.ts';
 import { backendOptions, checkNetworkFitsBackend, missingBackendOption } from './dockerFirewall.ts';
 import { reconnectContainers } from './dockerReconnect.ts';
 import { placeholderNetworkLabel } from './dockerStopped.ts';
+import { networkPools } from './networkPools.ts';
 import {
   createdByUpLabel,
   type NewNetwork,

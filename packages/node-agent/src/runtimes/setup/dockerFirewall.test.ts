@@ -1,7 +1,7 @@
 import { ok, refuse } from '@hedgerow/core';
 import { expect, test } from 'vitest';
-import { backendOptions, checkNetworkFitsBackend } from './dockerFirewall.ts';
 import type { Host } from '../../cli/system/host.ts';
+import { backendOptions, checkNetworkFitsBackend } from './dockerFirewall.ts';
 
 /** A program without an output fails. */
 function hostWith(outputs: Readonly<Record<string, string>>): Host {

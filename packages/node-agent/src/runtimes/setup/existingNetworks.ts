@@ -1,10 +1,10 @@
 /** Checks the pools of the networks that the runtimes already have. */
 
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { PoolReport } from '../../contract/pools.ts';
-import type { Runtime } from './runtime.ts';
 import type { Host } from '../../cli/system/host.ts';
+import type { PoolReport } from '../../contract/pools.ts';
 import { servesHost } from './networkPools.ts';
+import type { Runtime } from './runtime.ts';
 
 type Pools = readonly PoolReport[];
 

@@ -1,10 +1,11 @@
 /** Finds the container runtimes of this host, and their networks. */
+
+import type { Host } from '../../cli/system/host.ts';
 import { findCni } from './cni.ts';
 import { type CniFiles, readCniFiles } from './cniFiles.ts';
 import { findDocker } from './docker.ts';
 import { findPodman } from './podman.ts';
 import type { Runtime } from './runtime.ts';
-import type { Host } from '../../cli/system/host.ts';
 
 /** These are the runtimes and the CNI files of a host. */
 export interface NetworkFacts {

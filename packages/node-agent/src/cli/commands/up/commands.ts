@@ -1,6 +1,7 @@
 /** Connects the stages of `up` and `down` to the command line and the real host. */
 import type { Result } from '@hedgerow/core';
 import { authorityKeyPath } from '../../../member/index.ts';
+import { checkEncryption, withSafeRouteMode } from '../../../network/setup/encryption.ts';
 import { recordRuntimes } from '../../../runtimes/setup/runtimeRecord.ts';
 import { printResult } from '../../output.ts';
 import type { Host } from '../../system/host.ts';
@@ -8,7 +9,6 @@ import { parseReleaseDurable } from '../departures.ts';
 import type { CommandContext } from '../types.ts';
 import { reclaimCommand } from './abandon.ts';
 import { archivePath, planDown } from './downPlan.ts';
-import { checkEncryption, withSafeRouteMode } from '../../../network/setup/encryption.ts';
 import { gatherDownFacts, gatherUpFacts } from './facts.ts';
 import { realHost } from './realHost.ts';
 import { explainFailure, printUpReport } from './report.ts';

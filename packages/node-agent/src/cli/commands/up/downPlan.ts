@@ -3,6 +3,9 @@ import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { defaultRunDir } from '@hedgerow/core/internal/claims';
 import { stopDns } from '../../../dns/setup/steps.ts';
+import { removeFirewalldLeftovers } from '../../../network/setup/firewalldLeftovers.ts';
+import { removeScriptRules } from '../../../network/setup/forwarding.ts';
+import { warnOfSavedRules } from '../../../network/setup/savedRules.ts';
 import { isPluginNeeded } from '../../../runtimes/setup/cni.ts';
 import { networkName } from '../../../runtimes/setup/runtime.ts';
 import { formatList, plural } from '../../../support/text.ts';
@@ -11,11 +14,8 @@ import { type Host, hasService, type LocalMember, systemctl } from '../../system
 import { removeOwnFiles } from '../../system/ownFiles.ts';
 import { recordAbandonedPools } from './abandon.ts';
 import type { DownFacts } from './facts.ts';
-import { removeFirewalldLeftovers } from '../../../network/setup/firewalldLeftovers.ts';
-import { removeScriptRules } from '../../../network/setup/forwarding.ts';
 import type { DownRequest } from './request.ts';
 import type { Plan, Step } from './runner.ts';
-import { warnOfSavedRules } from '../../../network/setup/savedRules.ts';
 
 /**
  * Returns the path of a file which records that this is the cluster's last member. Only a running agent knows that. A

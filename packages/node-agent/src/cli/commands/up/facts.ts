@@ -2,13 +2,13 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { dnsObstacle } from '../../../dns/commands/dnsmasq.ts';
 import { type DnsFacts, isDnsEnabled } from '../../../dns/setup/steps.ts';
+import { type MissingModule, missingModules } from '../../../network/setup/kernelModules.ts';
+import { gatherNetworks, type NetworkFacts } from '../../../runtimes/setup/networks.ts';
 import { networkName, type Runtime } from '../../../runtimes/setup/runtime.ts';
 import { recordedRuntimes } from '../../../runtimes/setup/runtimeRecord.ts';
 import { upDoneFile } from '../../config/paths.ts';
 import { type Host, hasService, type LocalMember } from '../../system/host.ts';
-import { type MissingModule, missingModules } from '../../../network/setup/kernelModules.ts';
 import { hasLostState } from '../../system/lostState.ts';
-import { gatherNetworks, type NetworkFacts } from '../../../runtimes/setup/networks.ts';
 import { ownPaths } from '../../system/ownFiles.ts';
 import { installAdvice } from '../../system/packages.ts';
 import { hostRanges, type UsedRange } from '../../system/ranges.ts';

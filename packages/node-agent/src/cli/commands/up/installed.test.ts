@@ -3,9 +3,9 @@ import { must } from '@hedgerow/core';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { parseIptables } from '../../../network/doctor/firewall/iptables.ts';
 import { checkRuntimes, gatherRuntimes } from '../../../runtimes/doctor/runtimes.ts';
+import { gatherNetworks } from '../../../runtimes/setup/networks.ts';
 import { recordRuntimes } from '../../../runtimes/setup/runtimeRecord.ts';
 import type { Facts } from '../../doctor/facts.ts';
-import { gatherNetworks } from '../../../runtimes/setup/networks.ts';
 import { FakeHost, linesOf, refusalOf, up, upPlan } from './testHost.ts';
 
 let host: FakeHost;

@@ -1,9 +1,9 @@
 /** What `up` says of the live map. It prints the secret URL only where it would also print a join token. */
 import { warningText } from '@hedgerow/core/internal/diagnostics';
-import { parseEndpoint } from '../../../support/listen.ts';
 import type { Status } from '../../../contract/status.ts';
 import { readToken } from '../../../map/guard.ts';
 import { mapUrl } from '../../../map/url.ts';
+import { parseEndpoint } from '../../../support/listen.ts';
 import type { Config } from '../../config/index.ts';
 
 /** The line with the map's URL, or with the reason why the map does not run. None without `--ui`. */

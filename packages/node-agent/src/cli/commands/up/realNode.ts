@@ -5,6 +5,7 @@ import { ok, type Result } from '@hedgerow/core';
 import { decodeGenesis } from '@hedgerow/core/internal/membership';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { apiSocketPath, callAgent } from '../../../api/index.ts';
+import { earlierClusterId } from '../../../containers/commands/earlierCluster.ts';
 import { readBootId } from '../../../containers/rundir/index.ts';
 import { removeClaims } from '../../../dns/claimsFile.ts';
 import { removeCopies } from '../../../dns/copiesFile.ts';
@@ -17,6 +18,9 @@ import {
   openState,
 } from '../../../member/store/index.ts';
 import { AgentEnabledForwarding, clearKernel } from '../../../network/index.ts';
+import { waitForForwarding } from '../../../network/setup/forwardingWait.ts';
+import { checkMembersCanEncrypt } from '../../../network/setup/memberVersions.ts';
+import { networkMtu } from '../../../network/setup/networkMtu.ts';
 import { withDockerNames } from '../../../runtimes/commands/dockerNames.ts';
 import { mkdirDurably, removeDurably, renameDurably } from '../../../support/disk.ts';
 import { probeNetwork, tunnelNetwork } from '../../../support/holderNames.ts';
@@ -24,7 +28,6 @@ import { isSocketListening } from '../../../support/sockets.ts';
 import { type OnWait, retryAcrossRestart } from '../../agentCalls.ts';
 import { type Config, parseDuration } from '../../config/index.ts';
 import { readRunDirPools } from '../../doctor/gatherHost.ts';
-import { earlierClusterId } from '../../../containers/commands/earlierCluster.ts';
 import { waitUntilAbleToLeave } from '../../leaveCheck.ts';
 import { removalAlarmCode, waitUntilReady } from '../../readiness.ts';
 import { reconnectWithToken } from '../../reconnect.ts';
@@ -33,9 +36,6 @@ import { leaveCluster } from '../departures.ts';
 import { foundCluster } from '../init.ts';
 import { joinIfNeeded, localMembership } from '../join.ts';
 import type { CallerContext } from '../types.ts';
-import { waitForForwarding } from '../../../network/setup/forwardingWait.ts';
-import { checkMembersCanEncrypt } from '../../../network/setup/memberVersions.ts';
-import { networkMtu } from '../../../network/setup/networkMtu.ts';
 import { removeSavedTokens } from './savedTokens.ts';
 
 /**

@@ -2,13 +2,13 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { defaultRunDir } from '@hedgerow/core/internal/claims';
 import { decodeToken } from '../../../member/identity/token/index.ts';
+import { publicTunnelAddress } from '../../../network/commands/publicAddress.ts';
 import { badTimeout } from '../../agentCalls.ts';
 import { parseDuration } from '../../config/index.ts';
 import { defaultConfigFile, defaultStateDir } from '../../config/paths.ts';
 import type { Io } from '../../io.ts';
 import { parseWaitOption, readTokenInput, tokenInEnvironment } from '../../joining.ts';
 import { optionValues } from '../../options.ts';
-import { publicTunnelAddress } from '../../../network/commands/publicAddress.ts';
 import type { CommandContext } from '../types.ts';
 import { explainMissingToken } from './missedToken.ts';
 

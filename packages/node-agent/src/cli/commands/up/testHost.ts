@@ -5,6 +5,7 @@ import { must, ok, type Result, refuse } from '@hedgerow/core';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { PoolReport } from '../../../contract/pools.ts';
 import { scriptFile } from '../../../network/index.ts';
+import { withSafeRouteMode } from '../../../network/setup/encryption.ts';
 import { version } from '../../../support/version.ts';
 import { parseConfigFile } from '../../config/load.ts';
 import { upConfigFile, upDoneFile } from '../../config/paths.ts';
@@ -13,7 +14,6 @@ import type { FileContent, Host, LocalMember, LocalNode } from '../../system/hos
 import { writeOwnFiles } from '../../system/ownFiles.ts';
 import { parsePools } from '../init.ts';
 import { planDown } from './downPlan.ts';
-import { withSafeRouteMode } from '../../../network/setup/encryption.ts';
 import { gatherDownFacts, gatherUpFacts } from './facts.ts';
 import type { DownRequest, UpRequest } from './request.ts';
 import { fullStepText, type Plan, type RunOptions, runPlan } from './runner.ts';

@@ -2,16 +2,20 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { planDns } from '../../../dns/setup/steps.ts';
 import { bridgeName } from '../../../network/index.ts';
-import { networkName, type Runtime } from '../../../runtimes/setup/runtime.ts';
+import {
+  clearTextSteps,
+  encryptionNotices,
+  withEncryptionIfRequired,
+} from '../../../network/setup/encryption.ts';
+import { forwardingStep } from '../../../network/setup/forwarding.ts';
 import { checkModules } from '../../../network/setup/kernelModules.ts';
+import { checkExistingNetworks } from '../../../runtimes/setup/existingNetworks.ts';
 import { networkPools } from '../../../runtimes/setup/networkPools.ts';
+import { networkName, type Runtime } from '../../../runtimes/setup/runtime.ts';
 import { checkNoOverlap, type UsedRange } from '../../system/ranges.ts';
 import { startAgentStep } from './agentStep.ts';
-import { clearTextSteps, encryptionNotices, withEncryptionIfRequired } from '../../../network/setup/encryption.ts';
 import type { UpFacts } from './facts.ts';
-import { forwardingStep } from '../../../network/setup/forwarding.ts';
 import { planMembership, stillMemberText } from './membership.ts';
-import { checkExistingNetworks } from '../../../runtimes/setup/existingNetworks.ts';
 import type { UpRequest } from './request.ts';
 import type { Plan, Step } from './runner.ts';
 import { mergeSettings, settingsSteps } from './settings.ts';

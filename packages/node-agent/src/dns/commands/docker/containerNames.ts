@@ -2,10 +2,14 @@
 /// <reference lib="es2024.collection" />
 import { setTimeout as sleep } from 'node:timers/promises';
 import { dnsDomain } from '@hedgerow/core/internal/claims';
-import { type Labels, projectAndNamesOf, serviceOf } from '../../compose.ts';
-import { type DockerContainer, type DockerNamesFile, endpointKey } from '../../../containers/rundir/dockerNames.ts';
-import { declaresReplicas, isStateful, type Mount } from '../../stateful.ts';
+import {
+  type DockerContainer,
+  type DockerNamesFile,
+  endpointKey,
+} from '../../../containers/rundir/dockerNames.ts';
 import { getFromEngine } from '../../../runtimes/docker/engine.ts';
+import { type Labels, projectAndNamesOf, serviceOf } from '../../compose.ts';
+import { declaresReplicas, isStateful, type Mount } from '../../stateful.ts';
 import type { ChangedContainers } from './events.ts';
 
 interface Endpoint {

@@ -3,12 +3,17 @@
  * a container, so the driver reconnects it with the same settings. A running container gets its addresses back.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Log } from '../../../contract/log.ts';
 import type { DockerContainer } from '../../../containers/rundir/dockerNames.ts';
+import type { Log } from '../../../contract/log.ts';
+import {
+  callEngine,
+  driverSubnets,
+  getFromEngine,
+  type Network,
+} from '../../../runtimes/docker/engine.ts';
+import type { UnnamedContainers } from '../../../runtimes/docker/previous.ts';
 import { readServedNames } from '../../hostsFiles.ts';
 import { addressesOf } from '../../plainNames.ts';
-import { callEngine, driverSubnets, getFromEngine, type Network } from '../../../runtimes/docker/engine.ts';
-import type { UnnamedContainers } from '../../../runtimes/docker/previous.ts';
 import { finalName, findMissingLinks, type MissingLinks } from './projectLinks.ts';
 
 /** What a `ProjectLinker` needs. */

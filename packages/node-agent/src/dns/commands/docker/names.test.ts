@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer, type ServerResponse } from 'node:http';
 import { tmpdir } from 'node:os';
 import { expect, it, onTestFinished } from 'vitest';
-import { silentLog } from '../../../contract/log.ts';
 import { readDockerNames } from '../../../containers/rundir/dockerNames.ts';
+import { silentLog } from '../../../contract/log.ts';
 import { clearHosts, writeHosts } from '../../hostsFiles.ts';
 import { NameWatcher } from './names.ts';
 

@@ -12,9 +12,9 @@ import {
   dockerNamesFileText,
   dockerNamesPath,
 } from '../../../containers/rundir/dockerNames.ts';
-import { ensureDirectory, replaceFile } from '../../hostsFiles.ts';
 import { TokenBucket } from '../../../support/tokenBucket.ts';
 import { TreeWatch } from '../../../support/treeWatch.ts';
+import { ensureDirectory, replaceFile } from '../../hostsFiles.ts';
 import { ContainerNames } from './containerNames.ts';
 import { type ChangedContainers, subscribeToEvents } from './events.ts';
 import { type LinkerOptions as Options, ProjectLinker } from './linker.ts';

@@ -10,10 +10,10 @@ import {
   okFinding,
   skippedFinding,
 } from '../../../cli/doctor/findings.ts';
-import { areShadowed } from '../shadowedAddresses.ts';
 import { routingLimits } from '../../../contract/routing.ts';
 import { familyOf } from '../../../support/addresses.ts';
 import { dropsAddress } from '../firewall/chains.ts';
+import { areShadowed } from '../shadowedAddresses.ts';
 import { forwardingRemedy } from './remedy.ts';
 import type { EgressResult, MemberPath, ProbedPaths } from './types.ts';
 

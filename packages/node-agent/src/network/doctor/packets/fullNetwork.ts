@@ -1,9 +1,9 @@
 /** Explains why the packet probe got no address in a network that may use only a part of its pool. */
 
 import type { Facts } from '../../../cli/doctor/facts.ts';
-import { recreationRemedy } from '../../../runtimes/doctor/recreateNetwork.ts';
 import type { Host } from '../../../cli/system/host.ts';
 import { isFullNetwork, poolsWithoutAddress } from '../../../member/wording/conditions.ts';
+import { recreationRemedy } from '../../../runtimes/doctor/recreateNetwork.ts';
 import type { DockerNetwork } from '../../../runtimes/setup/docker.ts';
 import type { PacketFacts, ProbedNetwork } from './types.ts';
 

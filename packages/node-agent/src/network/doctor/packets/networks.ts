@@ -3,9 +3,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Facts, RuntimeFacts, RuntimeNetwork } from '../../../cli/doctor/facts.ts';
-import { bridgeSysctls } from '../hostChecks.ts';
 import { ptpPlugin } from '../../../runtimes/setup/cni.ts';
 import { familyOf } from '../../../support/addresses.ts';
+import { bridgeSysctls } from '../hostChecks.ts';
 import type { ProbedNetwork } from './types.ts';
 
 /** The valid networks with routed pools. Of several with the same configuration, only the first is probed. */
