@@ -47,14 +47,13 @@ describe('an update that was stored', () => {
     for (const update of updates) replica.receive(update);
     const numbers = updates.map((update) => stored.push(update) - 1);
     const shelve = (at: number) => replica.shelve(updates[at] as Uint8Array, numbers[at] as number);
-    const lengths = () =>
-      [...replica.doc.store.clients.values()].map((each) => each.map(({ length }) => length));
+    const keyCount = () => replica.doc.getMap('entries').size;
     for (const at of [4, 0, 1, 8, 3, 6, 7, 5]) shelve(at);
-    expect(lengths()).toEqual([[2, 1, 6]]);
+    expect(keyCount()).toBe(1);
     shelve(2);
-    expect(lengths()).toEqual([]);
+    expect(replica.doc.store.clients.size).toBe(0);
     for (const update of publish(source, 9, 11)) replica.receive(update);
-    expect(lengths()).toEqual([[9, 1, 1]]);
+    expect(keyCount()).toBe(2);
     expect(replica.vector()).toEqual(encodeStateVector(replica.doc));
     expect([...replica.snapshot()]).toEqual([...source.snapshot()]);
   });

@@ -1,17 +1,16 @@
 // Holds the encoded bytes of accepted entries. They take most of the replicated set's memory, and are rarely needed
 // once the view is built. So they are evicted from the Yjs document once stored, and read from disk on demand.
 //
-// Eviction replaces an entry's Yjs item with a garbage-collected struct (`GC`), which has only a position. Adjacent
-// ones merge. A fully evicted log leaves the document until it grows again, because each Yjs transaction visits all
-// logs.
-import { applyUpdate, createID, type Doc, findIndexSS, GC, type Map as YMap } from 'yjs';
+// Yjs keeps a tombstone for each deleted key, and each of its transactions visits all logs. So a new document replaces
+// one whose last entry was evicted, which happens after nearly every write to the database.
+import { applyUpdate, Doc, type Map as YMap } from 'yjs';
 import { equalBytes } from '../crypto/index.ts';
 import type { MemberId } from '../crypto/types.ts';
 import { decodeEntry, type RecordId, type SignedEntry } from '../entries/index.ts';
 import type { Work } from '../work.ts';
 import { positionKey, readEnvelope } from './envelope.ts';
 import type { Place } from './types.ts';
-import { decodeUpdate, encodeUpdate, rootMapName, type YjsItem } from './wire.ts';
+import { decodeUpdate, encodeGap, encodeUpdate, rootMapName, type YjsItem } from './wire.ts';
 
 // Entries stay encoded, in the document or on disk, and are decoded on each access. In a large set, decoded entries
 // would take more memory than everything else that the replica keeps about them.
@@ -86,17 +85,13 @@ interface CachedUpdate {
   readonly values: ReadonlyMap<string, Uint8Array>;
 }
 
-/** A run of consecutive Yjs items in one log. */
-interface ItemRun {
-  readonly client: number;
-  readonly clock: number;
-  readonly length: number;
-}
-
 /** The bytes of all accepted entries, whether in the Yjs document's root map or evicted to disk. */
 export class EntryBytesStore implements EntryBytesSource {
-  readonly #doc: Doc;
-  readonly #root: YMap<Uint8Array>;
+  #doc = createDoc();
+  /** The first clock of each log that the document lacks. */
+  readonly #nextClocks = new Map<number, number>();
+  /** The number of entries in the document, which Yjs could only count one by one. */
+  #count = 0;
   readonly #readStored: ReadAgain | undefined;
   /**
    * Cache of recently read updates, most recently used first. It must not be a `Map`: V8 links each discarded hash table
@@ -105,21 +100,33 @@ export class EntryBytesStore implements EntryBytesSource {
   #recentUpdates: readonly CachedUpdate[] = [];
 
   /** `readStored` reads evicted entries from disk. Without it, all entries stay in memory. */
-  constructor(doc: Doc, readStored: ReadAgain | undefined) {
-    this.#doc = doc;
-    this.#root = doc.getMap(rootMapName);
+  constructor(readStored: ReadAgain | undefined) {
     this.#readStored = readStored;
+  }
+
+  /** The current document. */
+  get doc(): Doc {
+    return this.#doc;
+  }
+
+  /** True if no entry is in memory. */
+  get isEmpty(): boolean {
+    return this.#count === 0;
+  }
+
+  get #root(): YMap<Uint8Array> {
+    return this.#doc.getMap(rootMapName);
   }
 
   /** Adds accepted structs to the document, and returns them as an update. Pass `bytes` if they are already encoded. */
   add(structs: readonly YjsItem[], bytes: Uint8Array = encodeUpdate(structs)): Uint8Array {
-    const { clients } = this.#doc.store;
-    let previousClient: number | undefined;
     for (const { client, clock } of structs) {
-      if (client !== previousClient && clock > 0 && !clients.has(client))
-        clients.set(client, [new GC(createID(client, 0), clock)]);
-      previousClient = client;
+      // Yjs would wait for the earlier positions of the log, which are on disk.
+      if (clock > (this.#nextClocks.get(client) ?? 0))
+        applyUpdate(this.#doc, encodeGap(client, clock));
+      this.#nextClocks.set(client, clock + 1);
     }
+    this.#count += structs.length;
     applyUpdate(this.#doc, bytes, this);
     return bytes;
   }
@@ -151,8 +158,7 @@ export class EntryBytesStore implements EntryBytesSource {
     if (!structs?.ok) return;
     // Drop any cached update with this number, because the store reuses numbers after a compaction.
     this.#recentUpdates = this.#recentUpdates.filter((cached) => cached.stored !== stored);
-    /** The consecutive structs of one log that were just removed from the map. */
-    let run = { client: 0, clock: 0, length: 0 };
+    const storedKeys: string[] = [];
     for (const { client, clock, key, value } of structs.value) {
       const position = positionAt(client, clock);
       const inMemory = this.#root.get(key);
@@ -162,39 +168,27 @@ export class EntryBytesStore implements EntryBytesSource {
       if (position === undefined || inMemory === undefined || !equalBytes(inMemory, value))
         continue;
       position.updateNumber = stored;
-      this.#root._map.delete(key);
-      const extendsRun = client === run.client && clock === run.clock + run.length;
-      if (!extendsRun) this.#garbageCollect(run);
-      run = extendsRun ? { ...run, length: run.length + 1 } : { client, clock, length: 1 };
+      storedKeys.push(key);
     }
-    this.#garbageCollect(run);
+    this.#remove(storedKeys);
   }
 
   /** Removes positions that a checkpoint has replaced. */
   drop(positions: readonly LazyLogPosition[]): void {
-    for (const position of positions) {
-      const { client, clock } = position;
-      if (this.#root._map.delete(positionKey(position)))
-        this.#garbageCollect({ client, clock, length: 1 });
-    }
+    this.#remove(positions.map(positionKey).filter((key) => this.#root.has(key)));
   }
 
-  /** Replaces a run of structs with one `GC` struct, merged with any adjacent ones. */
-  #garbageCollect({ client, clock, length }: ItemRun): void {
-    if (length === 0) return;
-    const structs = this.#doc.store.clients.get(client) ?? [];
-    let from = findIndexSS(structs, clock);
-    let to = from + length;
-    if (structs[from - 1] instanceof GC) from -= 1;
-    if (structs[to] instanceof GC) to += 1;
-    const replacedStructs = structs.slice(from, to);
-    const positionCount = replacedStructs.reduce((sum, struct) => sum + struct.length, 0);
-    structs.splice(
-      from,
-      to - from,
-      new GC(replacedStructs[0]?.id ?? createID(client, clock), positionCount),
-    );
-    if (structs.length === 1) this.#doc.store.clients.delete(client);
+  #remove(keys: readonly string[]): void {
+    if (keys.length === 0) return;
+    this.#count -= keys.length;
+    if (this.isEmpty) {
+      this.#doc = createDoc();
+      this.#nextClocks.clear();
+      return;
+    }
+    this.#doc.transact(() => {
+      for (const key of keys) this.#root.delete(key);
+    });
   }
 
   #valuesOf(stored: number): ReadonlyMap<string, Uint8Array> {
@@ -214,6 +208,14 @@ export class EntryBytesStore implements EntryBytesSource {
       throw new UnreadableDiskError((error as Error).message);
     }
   }
+}
+
+function createDoc(): Doc {
+  const doc = new Doc({ guid: rootMapName });
+  // Do not use this node's client id. Its own entries also arrive as updates, and Yjs warns and picks a new id when an
+  // update has the document's id. Yjs never writes under this id itself.
+  doc.clientID = 0;
+  return doc;
 }
 
 /** Calls `read`, and returns `fallback` if stored entries cannot be read. Peers can get them from other members. */

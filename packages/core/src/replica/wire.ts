@@ -24,6 +24,7 @@ import {
 export const rootMapName = 'entries';
 
 const keyedBinaryTag = 0x23;
+const collectedTag = 0;
 const parentIsRootNameFlag = 1;
 const maxClientId = Number.MAX_SAFE_INTEGER;
 
@@ -52,6 +53,15 @@ export function encodeUpdate(structs: readonly YjsItem[]): Uint8Array {
     for (const struct of part) writeStruct(writer, struct);
   }
   writer.uint(0);
+  return writer.finish();
+}
+
+/** The update that marks a log's first `length` positions as collected. It is only for the local document. */
+export function encodeGap(client: number, length: number): Uint8Array {
+  const writer = new ByteWriter();
+  const [publishers, structs, firstClock, deletions] = [1, 1, 0, 0];
+  for (const value of [publishers, structs, client, firstClock, collectedTag, length, deletions])
+    writer.uint(value);
   return writer.finish();
 }
 

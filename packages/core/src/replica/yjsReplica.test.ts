@@ -1,14 +1,13 @@
 // What only the Yjs replica has: its doc, its database, its snapshot.
 import { describe, expect, test, vi } from 'vitest';
-import { Doc, encodeStateVector } from 'yjs';
-import { fakeSigner, fakeVerify } from '../crypto/index.ts';
+import { encodeStateVector } from 'yjs';
 import { must } from '../result.ts';
-import { freshLedger, grant, network } from './fixtures.ts';
+import { grant } from './fixtures.ts';
 import { maxUpdateBytes } from './limits.ts';
 import { makeYjs as make, publishSamples as publish } from './testReplicas.ts';
 import { bytesOf } from './types.ts';
 import { decodeUpdate, encodeUpdate } from './wire.ts';
-import { createYjsReplica, type YjsReplica } from './yjsReplica.ts';
+import type { YjsReplica } from './yjsReplica.ts';
 
 /** The distinct entry ids in the Yjs document. */
 function idsInDoc(replica: YjsReplica): string[] {
@@ -64,20 +63,6 @@ test('Yjs logs no client id warning when a replica receives its own log', () => 
   expect([a.doc.clientID, again.doc.clientID]).toEqual([0, 0]);
   expect(shout).not.toHaveBeenCalled();
   shout.mockRestore();
-});
-
-function withDoc(doc: Doc): YjsReplica {
-  const signer = fakeSigner('a');
-  const options = { network, signer, storeId: 's', verify: fakeVerify, ledger: freshLedger() };
-  return createYjsReplica({ ...options, doc });
-}
-
-test('a replica uses the Yjs document that the caller supplies, which must be empty', () => {
-  const doc = new Doc();
-  const replica = withDoc(doc);
-  publish(replica, 0, 3);
-  expect(replica.doc).toBe(doc);
-  expect(() => withDoc(doc)).toThrow('must be empty');
 });
 
 test('plain updates are refused', () => {

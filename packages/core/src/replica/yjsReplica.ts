@@ -3,7 +3,7 @@
 // Invariant: the document's root map has exactly the log positions that were not evicted to disk (`shelve`). These, the
 // evicted ones and the checkpoint's entries make up the set. Only validated bytes from this package's encoder reach the
 // document, and no other code may write to it.
-import { Doc } from 'yjs';
+import type { Doc } from 'yjs';
 import { equalBytes, type Signer, type Verify } from '../crypto/index.ts';
 import type { NetworkId } from '../crypto/types.ts';
 import { checkEntry, encodeEntry, type RecordId, type SignedEntry } from '../entries/index.ts';
@@ -102,8 +102,6 @@ export interface YjsReplicaOptions {
   readonly verify: Verify;
   /** An empty ledger, of which the replica takes ownership. */
   readonly ledger: Ledger;
-  /** An empty document, for programs that want to observe it. Only the replica may write to it. */
-  readonly doc?: Doc;
   /** Reads a stored update by the number passed to `shelve`. Without it, all entries stay in memory. */
   readonly readAgain?: ReadAgain;
 }
@@ -123,25 +121,23 @@ export function createYjsReplica(options: YjsReplicaOptions): YjsReplica {
 
 /** The replica that real agents use, which encodes updates for Yjs. Create one with `createYjsReplica`. */
 export class YjsReplica extends CoreReplica {
-  readonly doc: Doc;
   readonly #bodies: EntryBytesStore;
   readonly #rules: ValidationRules;
   #proof: Update | undefined;
 
   constructor(options: YjsReplicaOptions) {
     const { network, signer, storeId, verify, ledger } = options;
-    const doc = options.doc ?? new Doc();
-    if (doc.store.clients.size > 0) throw new Error('the doc of a new replica must be empty');
-    // Do not use this node's client id. Its own entries also arrive as updates, and Yjs warns and picks a new id when
-    // an update has the document's id. Yjs never writes under this id itself.
-    doc.clientID = 0;
-    const bodies = new EntryBytesStore(doc, options.readAgain);
+    const bodies = new EntryBytesStore(options.readAgain);
     const client = clientIdOf(signer.member, storeId);
     const packer = yjsPacker({ network, signer, storeId, verify, client }, bodies);
     super(ReplicaCore.empty(packer, ledger));
     this.#rules = { network, verify };
-    this.doc = doc;
     this.#bodies = bodies;
+  }
+
+  /** The document with the entries that are in memory. A new one replaces it when all are evicted. */
+  get doc(): Doc {
+    return this.#bodies.doc;
   }
 
   receive(update: Update, sender?: Sender): Received {
@@ -200,7 +196,7 @@ export class YjsReplica extends CoreReplica {
    * be empty.
    */
   load(updates: Iterable<Uint8Array>, source?: StoredUpdateSource): Loaded {
-    if (source !== undefined && this.doc.store.clients.size > 0)
+    if (source !== undefined && !this.#bodies.isEmpty)
       throw new Error('what is shelved is loaded before anything else');
     const problems = new Set<string>();
     const queue = new LoadQueue(this.core.log);
