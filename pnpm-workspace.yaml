@@ -18,7 +18,7 @@ packageExtensions:
       "@hedgerow/node-agent": workspace:*
 # The root's `prepare` script is for npm, and runs pnpm itself.
 ignoreScripts: true
-# The `build` and `test` scripts of all packages share one build, so `pnpm -r` must not run two at once.
+# Two packages compile core, and the `test` scripts share one build, so `pnpm -r` must not run two at once.
 workspaceConcurrency: 1
 patchesDir: scripts/patches
 patchedDependencies:

@@ -2,7 +2,7 @@
 
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { build, buildForDemo, buildLibraries, checkTypes } from './build/build.mjs';
+import { build, buildForDemo, buildLibraries, checkTypes, PACKAGE_BUILDS } from './build/build.mjs';
 import { checkSystem, selectedContents } from './checkSystem.mjs';
 import { undoGlobalLink } from './setup/globalLink.mjs';
 import { root } from './setup/paths.mjs';
@@ -43,6 +43,10 @@ const TASKS = {
   setup: installHook,
   build: async (tools, args) => {
     await build(tools, args);
+    return 0;
+  },
+  'build:package': async (tools, [name]) => {
+    await PACKAGE_BUILDS[name](tools);
     return 0;
   },
   test: (tools, args) => runTests(tools, 'quick', args),

@@ -24,6 +24,21 @@ export async function build({ node, env }, args = []) {
   await buildPlugin(node, env, args);
 }
 
+/** The build of each package, with what it imports. */
+export const PACKAGE_BUILDS = {
+  core: ({ env }) => checkTypes(env, ['packages/core']),
+  async cni({ node, env }) {
+    await checkTypes(env, ['packages/core', 'packages/cni']);
+    stampCompiledPlugin();
+    await buildPlugin(node, env, []);
+  },
+  async 'node-agent'({ node, env }) {
+    await checkTypes(env, ['packages/core', 'packages/node-agent']);
+    await bundleLibrary(node, env);
+    await bundleAgent(node, env);
+  },
+};
+
 /** The part of the build that the libraries need. It uses no C compiler and no Debian mirror. */
 export async function buildLibraries({ node, env }) {
   await checkTypes(env);
@@ -48,14 +63,14 @@ function hasStaticPlugin() {
 }
 
 /** Compiles the packages: types that do not fit end the build. */
-export async function checkTypes(env) {
+export async function checkTypes(env, packages = PACKAGES) {
   const inputs = {
     stamp: join(dist, '.stamps', 'types'),
-    print: fingerprint(filesBelow([...CONFIG, ...PACKAGES])),
-    outputs: PACKAGES.map((path) => join(root, path, 'dist')),
+    print: fingerprint(filesBelow([...CONFIG, ...packages])),
+    outputs: packages.map((path) => join(root, path, 'dist')),
   };
   const compile = () =>
-    runQuietly('tsc', ['-b', ...PACKAGES, '--pretty', 'false'], { cwd: root, env });
+    runQuietly('tsc', ['-b', ...packages, '--pretty', 'false'], { cwd: root, env });
   await whenChanged(inputs, () => step('compiling the packages', compile));
 }
 
