@@ -10,6 +10,10 @@ it('three peers survive an outage after a newcomer has found the pool full', () 
   expect(situations.refusedNewcomer(testing)).toBe(undefined);
 });
 
+it('they also survive an outage in the moment in which that newcomer stops', () => {
+  expect(situations.newcomerStandsDown(testing)).toBe(undefined);
+});
+
 it('a block of a peer that lacks a quorum is no reason for no-space', () => {
   expect(situations.donorWithoutQuorum(testing)).toBe(undefined);
 });

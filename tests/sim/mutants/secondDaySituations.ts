@@ -35,8 +35,11 @@ function fillPool(node: SimNode): void {
   while (request(node) === undefined);
 }
 
-/** A fourth host finds the pool full, and is discarded. One of the three then stops. */
-function refusedNewcomer(sim: Simulator): string | undefined {
+/** A fourth host finds the pool full, and `discard` ends it. One of the three then stops. */
+function outageAfterRefusal(
+  sim: Simulator,
+  discard: (newcomer: SimNode) => void,
+): string | undefined {
   const cluster = setUp(sim, 7, 3);
   const first = nodeAt(cluster, 0);
   fillPool(first);
@@ -44,13 +47,29 @@ function refusedNewcomer(sim: Simulator): string | undefined {
   newcomer.start();
   wait(cluster, 20_000);
   if (newcomer.program?.lastRefusal !== 'no-space') return 'the refusal does not come about';
-  sim.bury(newcomer, 'die');
-  wait(cluster, 20_000);
+  discard(newcomer);
   sim.bury(nodeAt(cluster, 2), 'die');
   first.program?.returnRange(first.program.ranges[0] ?? '');
   wait(cluster, 20_000);
   const refusal = request(nodeAt(cluster, 1));
   return cluster.violation?.message ?? (refusal && `with one of three off, a peer gets ${refusal}`);
+}
+
+/** The refused host dies, and the others have time to notice. */
+function refusedNewcomer(sim: Simulator): string | undefined {
+  return outageAfterRefusal(sim, (newcomer) => {
+    sim.bury(newcomer, 'die');
+    wait(newcomer.cluster, 20_000);
+  });
+}
+
+/** The refused host stands down, and stops in the same moment as the other peer. */
+function newcomerStandsDown(sim: Simulator): string | undefined {
+  return outageAfterRefusal(sim, (newcomer) => {
+    newcomer.take({ type: 'standDown' });
+    wait(newcomer.cluster, 2_000);
+    sim.bury(newcomer, 'die');
+  });
 }
 
 /** Starts a new peer on the host of `lost`, which keeps using its ranges. */
@@ -166,6 +185,7 @@ function donorWithoutQuorum(sim: Simulator): string | undefined {
 
 export const secondDaySituations = {
   refusedNewcomer,
+  newcomerStandsDown,
   reinstalledInFullPool,
   reclaimedAcrossSnapshot,
   donorWithoutQuorum,

@@ -15,6 +15,16 @@ export const ranges: readonly Regression[] = [
   },
   {
     ...mutant(
+      'standDownIgnored',
+      'a refused newcomer stays a guardian until it has stopped',
+      'cluster/register/guardians.ts',
+      'markStandingDown(turn, member);',
+      '',
+    ),
+    situation: 'newcomerStandsDown',
+  },
+  {
+    ...mutant(
       'delayedSpaceIsNoSpace',
       'a peer without a quorum reports its spare blocks as held, so a request fails with no-space',
       'cluster/exchange/surveyAnswer.ts',
