@@ -4,6 +4,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Cidr } from '@hedgerow/core/address';
 import type { BlockStock } from '@hedgerow/core/internal/claims';
 import { type BlockUsage, stillUsed } from '@hedgerow/core/internal/cluster';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import type { BlockUser } from '../member/feature.ts';
 import type { Parts } from '../member/runtime/parts.ts';
 import type { BlockEffect } from '../member/runtime/tasks.ts';
@@ -23,6 +24,14 @@ export class ContainerBlocks implements BlockUser {
   constructor(parts: Parts, host: () => WatchedHost | undefined) {
     this.#parts = parts;
     this.#host = host;
+  }
+
+  pools(): readonly Pool[] {
+    return this.#host()?.pools ?? [];
+  }
+
+  hasExpired(): boolean {
+    return this.#host()?.runDirectory.hasExpired() ?? false;
   }
 
   scan(mayReuse?: boolean): Promise<void> | undefined {

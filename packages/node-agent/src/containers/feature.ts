@@ -6,16 +6,24 @@
 import { ok, type Result } from '@hedgerow/core';
 import type { ClusterEvent } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
-import type { Feature, FeatureTasks } from '../member/feature.ts';
+import type {
+  Announcing,
+  Feature,
+  FeatureTasks,
+  HealthFacts,
+  RoutesReply,
+} from '../member/feature.ts';
 import type { Parts } from '../member/runtime/parts.ts';
 import type { FeatureSpec } from '../member/startMember.ts';
 import { checkStateKind } from '../ranges/ownRanges.ts';
 import { detach } from '../support/bugs.ts';
+import { hostAnnouncing } from './announcing.ts';
 import { ContainerBlocks } from './blocks.ts';
 import { chooseBootId } from './bootId.ts';
 import { runLocation } from './locations.ts';
 import { stopAddTimings } from './rundir/addTimings.ts';
 import { serveLaterPools } from './serveLaterPools.ts';
+import { routedHostHealth, sampledContainers } from './status/health.ts';
 import { markRunDir } from './tasks/markRunDir.ts';
 import type { WatchedHost } from './watchers.ts';
 
@@ -36,6 +44,7 @@ export class Containers implements Feature {
   readonly blocks: ContainerBlocks;
   /** Undefined while the member has no run directory. */
   host: WatchedHost | undefined;
+  announcing: Announcing = {};
   readonly #parts: Parts;
 
   constructor(parts: Parts) {
@@ -55,6 +64,7 @@ export class Containers implements Feature {
     if (!created.ok) return created;
     if (parts.shell.isStopped) return ok(created.value.runDirectory.stop());
     this.host = created.value;
+    this.announcing = hostAnnouncing(created.value);
     parts.host = created.value;
     return ok(undefined);
   }
@@ -100,6 +110,15 @@ export class Containers implements Feature {
 
   answer(question: Uint8Array, from: MemberId): Uint8Array | undefined {
     return this.host?.watchers.dns.answer(question, from);
+  }
+
+  extendRoutesReply(reply: RoutesReply): RoutesReply {
+    if (this.host === undefined) return reply;
+    return { ...reply, addresses: [...reply.addresses, ...sampledContainers(this.host)] };
+  }
+
+  async health(): Promise<HealthFacts> {
+    return this.host?.routeMode.writesRoutes ? routedHostHealth(this.host) : {};
   }
 
   onEvent(event: ClusterEvent): void {

@@ -3,9 +3,16 @@
 import { ok, type Result } from '@hedgerow/core';
 import type { Cidr } from '@hedgerow/core/address';
 import type { BlockStock } from '@hedgerow/core/internal/claims';
-import type { Alarm, BlockUsage, ClusterEvent, Waiting } from '@hedgerow/core/internal/cluster';
+import type {
+  Alarm,
+  BlockUsage,
+  ClusterEvent,
+  Input,
+  Waiting,
+} from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { Condition } from '@hedgerow/core/internal/diagnostics';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Agent } from '../contract/agent.ts';
 import type { Status } from '../contract/status.ts';
 import type { BlockEffect, Task } from './runtime/tasks.ts';
@@ -17,6 +24,8 @@ export interface Feature {
   /** The methods that it adds to the agent, or puts in place of those of the features before it. */
   methods?(stopSignal: AbortSignal, earlier: Agent): Partial<Agent>;
 
+  /** Its fields of the input that starts the reducer. A refusal ends the start. */
+  startInput?(): Result<Partial<StartInput>>;
   /** The member listens only after this has resolved. */
   prepare?(): Promise<void>;
   /** Its background work, which the member starts and stops. */
@@ -30,6 +39,13 @@ export interface Feature {
   disconnected?(peer: MemberId): void;
   /** Answers another member's question. Returns undefined if the question is not for this feature. */
   answer?(question: Uint8Array, from: MemberId): Uint8Array | undefined;
+
+  /** Adds its fields to the reply to `queryRoutes`. */
+  extendRoutesReply?(reply: RoutesReply): RoutesReply;
+  /** What it knows for the reply to `queryHealth`. */
+  health?(): Promise<HealthFacts>;
+  /** Its part in what the member announces. */
+  readonly announcing?: Announcing;
 
   /** The reducer has reported an event. */
   onEvent?(event: ClusterEvent): void;
@@ -46,6 +62,51 @@ export interface Feature {
   onStatus?(status: Status): void;
 }
 
+/** The input that starts the reducer. */
+export type StartInput = Extract<Input, { type: 'start' }>;
+
+/** A feature's part in the member's announcement. */
+export interface Announcing {
+  /** Corrects the addresses that the member has found on its machine. */
+  machineAddresses?(found: readonly string[]): readonly string[];
+  /** Chooses the node addresses among those of the machine, if none are configured. `last` are those announced before. */
+  nodeAddresses?(found: readonly string[], last: readonly string[] | undefined): readonly string[];
+  /** The addresses inside pools that other members must not allocate. */
+  addressesInPools?(): readonly Cidr[];
+  /** The feature level that it needs now, if any. */
+  level?(): number | undefined;
+  /** Its fields that older releases reject. It may return one only if `allSupport` the field's level. */
+  newerFields?(allSupport: (level: number) => boolean): NewerFields;
+  /** The member has announced a change. */
+  onAnnounced?(): void;
+}
+
+/** The fields of an announcement that need a feature level above 5. */
+export interface NewerFields {
+  readonly tunnelKey?: string;
+  readonly value?: string;
+}
+
+/** The reply to `queryRoutes`. All releases share this format. */
+export interface RoutesReply {
+  readonly mode: string;
+  readonly port?: number;
+  readonly canEncrypt: boolean;
+  readonly isPeer: boolean;
+  readonly keepsRanges: boolean;
+  /** Where `doctor` can probe this member. */
+  readonly addresses: readonly string[];
+}
+
+/** What the status does not say about a member's health. */
+export interface HealthFacts {
+  readonly hasContainers?: boolean;
+  /** Some containers that answer their own host. */
+  readonly containers?: readonly string[];
+  /** The network or route of the host that takes the traffic of a pool. */
+  readonly overlap?: string | undefined;
+}
+
 /** When a feature's tasks start. They stop in the same order. The reducer's effects may call those in `lastToStop`. */
 export interface FeatureTasks {
   readonly beforeReducer?: readonly Task[];
@@ -58,6 +119,10 @@ export interface FeatureTasks {
  * fixed place, and none is an event.
  */
 export interface BlockUser {
+  /** The current pools in which the member owns blocks. An authority may change them at any time. */
+  pools(): readonly Pool[];
+  /** True if the allocators have stopped, because no quorum has confirmed the blocks for too long. */
+  hasExpired(): boolean;
   /** Looks for addresses that are live without an allocation. The member waits for it before it listens, grants space or leaves. Undefined if there is nothing to scan. */
   scan(mayReuse?: boolean): Promise<void> | undefined;
   /** The blocks that an earlier start left open. */
@@ -76,6 +141,8 @@ export interface BlockUser {
 
 /** Opens no block, and has no allocators. */
 export const noBlockUser: BlockUser = {
+  pools: () => [],
+  hasExpired: () => false,
   scan: () => undefined,
   discover: () => ok([]),
   perform: () => undefined,

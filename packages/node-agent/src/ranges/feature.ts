@@ -1,6 +1,7 @@
 /** Hands the member's blocks to a program, as its ranges. */
 import { ok } from '@hedgerow/core';
 import { type Feature, noBlockUser } from '../member/feature.ts';
+import { rangePools } from '../member/runtime/poolKinds.ts';
 import type { FeatureSpec } from '../member/startMember.ts';
 import { checkStateKind, OwnRanges } from './ownRanges.ts';
 
@@ -21,6 +22,7 @@ function rangesFeature(own: OwnRanges): Feature {
   return {
     blocks: {
       ...noBlockUser,
+      pools: () => rangePools(own.node),
       perform(effect) {
         const { pool, prefix } = effect;
         const type = own.outcomeOf(effect);

@@ -1,19 +1,17 @@
 /** The input that starts the reducer, and the notes that one start of the agent leaves for the next. */
 import { randomBytes } from 'node:crypto';
 import { ok, type Result } from '@hedgerow/core';
-import type { Input, NameBinding, OfflineMarks } from '@hedgerow/core/internal/cluster';
+import type { NameBinding, OfflineMarks } from '@hedgerow/core/internal/cluster';
 import { maxOfflineBlocks } from '@hedgerow/core/internal/cluster/contract';
 import { bindingsShape } from '@hedgerow/core/internal/codec';
 import * as z from 'zod';
 import { isNeverHost } from '../../containers/bootId.ts';
 import type { MachineIds } from '../../contract/agent.ts';
+import type { StartInput } from '../feature.ts';
 import { readMachineIds } from '../machine/machine.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { recordCheckFailure } from '../runtime/taskReports.ts';
 import { loadClones, repeatedRecoveryFlags, type Store } from '../store/index.ts';
-
-/** The input that starts the reducer. */
-export type StartInput = Extract<Input, { type: 'start' }>;
 
 /**
  * Builds the reducer's first input. Stores the new boot nonce first, because the register may contain it from now on.
@@ -28,6 +26,8 @@ export function buildStartInput(parts: Parts): Result<StartInput> {
   if (!acceptors.ok) return acceptors;
   const durable = parts.durable.load(register.estate);
   if (!durable.ok) return durable;
+  const ofFeatures = startInputOfFeatures(parts);
+  if (!ofFeatures.ok) return ofFeatures;
   const offlineBlocks = loadOfflineBlocks(state.store);
   if (!offlineBlocks.ok) return offlineBlocks;
   const clones = loadClones(state.store);
@@ -45,7 +45,7 @@ export function buildStartInput(parts: Parts): Result<StartInput> {
   const registeredNonce = register.estate.bootNonce;
   const noteResult = recordStart(state.store, { registeredNonce, next: bootNonce, machine, adopt });
   if (!noteResult.ok) return noteResult;
-  const offlineSettings = offlineInput(parts);
+  const offlineSettings = { ...offlineInput(parts), ...ofFeatures.value };
   if (options.pinBlocks === 'on' && !offlineSettings.pinsBlocks)
     parts.log.warn({}, 'this host pins no blocks, because it has `forgetAfterMs` or no hold-down');
   const missingIdReason = missingIdWarning(state.store, machine, offlineSettings.offlineBlocks);
@@ -71,6 +71,16 @@ export function buildStartInput(parts: Parts): Result<StartInput> {
       ? { isAlone: true }
       : {}),
   });
+}
+
+function startInputOfFeatures({ features }: Parts): Result<Partial<StartInput>> {
+  const fields: Partial<StartInput> = {};
+  for (const feature of features) {
+    const input = feature.startInput?.();
+    if (input?.ok === false) return input;
+    Object.assign(fields, input?.value);
+  }
+  return ok(fields);
 }
 
 function offlineInput({

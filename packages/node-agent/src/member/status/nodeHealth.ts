@@ -3,47 +3,42 @@ import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { encode } from 'cborg';
 import * as z from 'zod';
 import type { NodeHealth } from '../../contract/status.ts';
-import { answersTcp } from '../../support/answersTcp.ts';
+import type { HealthFacts } from '../feature.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { outagesOf } from '../wording/nodeOutages.ts';
-import { overlapOutage } from '../wording/overlapOutage.ts';
-import { filterOwnedAddresses, sampledContainers } from './nodeRoutes.ts';
+import { filterOwnedAddresses } from './nodeRoutes.ts';
 import { decodeAnswer } from './nodeSummary.ts';
 import { allocatesWithoutQuorum } from './readiness.ts';
 import { recoveryStatus } from './recovery.ts';
 import { statusOf } from './reports.ts';
 
-const [maxItems, maxMessageLength] = [16, 700];
-const addressListSchema = z.array(z.string()).max(maxItems);
+/** The most entries of each list in the reply. */
+export const maxHealthItems = 16;
+const maxMessageLength = 700;
+const addressListSchema = z.array(z.string()).max(maxHealthItems);
 const outageSchema = z.object({
   code: z.string().max(32),
   message: z.string().max(maxMessageLength),
 });
 const healthSchema = z.object({
-  outages: z.array(outageSchema).max(maxItems),
+  outages: z.array(outageSchema).max(maxHealthItems),
   isLeaving: z.literal(true).exactOptional(),
   tunnel: addressListSchema,
   containers: addressListSchema,
 });
 
-/** Encodes this node's reply to `queryHealth`. It omits containers that do not answer their own host, because their silence proves nothing. */
+/** Encodes this node's reply to `queryHealth`. */
 export async function encodeOwnHealth(parts: Parts): Promise<Uint8Array> {
-  const writesRoutes = parts.host?.routeMode.writesRoutes;
-  const sampledAddresses = writesRoutes ? sampledContainers(parts) : [];
-  const answers = await Promise.all(
-    sampledAddresses.slice(0, maxItems).map((each) => answersTcp(each)),
-  );
+  const ofFeatures = await Promise.all(parts.features.map((feature) => feature.health?.()));
+  const facts: HealthFacts = Object.assign({}, ...ofFeatures);
+  const { hasContainers = false, containers = [], overlap } = facts;
   const status = { ...statusOf(parts, new Set()), ...recoveryStatus(parts) };
-  const healthContext = {
-    servesUnconfirmed: allocatesWithoutQuorum(parts),
-    hasContainers: sampledAddresses.length > 0,
-    overlap: writesRoutes ? overlapOutage(parts.reports.hostWarnings, parts.pools) : undefined,
-  };
+  const servesUnconfirmed = allocatesWithoutQuorum(parts);
   const health: NodeHealth = {
-    outages: outagesOf(status, healthContext, maxMessageLength),
+    outages: outagesOf(status, { servesUnconfirmed, hasContainers, overlap }, maxMessageLength),
     ...(parts.shell.state.isLeaving && { isLeaving: true }),
     tunnel: status.tunnel?.addresses ?? [],
-    containers: sampledAddresses.filter((_, at) => answers[at]),
+    containers,
   };
   return encode(health);
 }

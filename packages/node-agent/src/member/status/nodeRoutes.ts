@@ -1,12 +1,11 @@
 /** A member's mode of `routes`, and addresses at which `doctor` can probe it. No decision of the agent depends on the answer. */
-import { formatAddress, formatPrefix, overlaps, prefixOf } from '@hedgerow/core/address';
+import { formatAddress, formatPrefix } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { encode } from 'cborg';
 import * as z from 'zod';
-import { addressLocation } from '../../containers/locations.ts';
 import type { NodeRoutes } from '../../contract/status.ts';
 import { hostPrefix, validAddresses } from '../../support/addresses.ts';
-import { probeNetwork } from '../../support/holderNames.ts';
+import type { RoutesReply } from '../feature.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { decodeAnswer } from './nodeSummary.ts';
 
@@ -18,46 +17,25 @@ const routesSchema = z.object({
   addresses: z.array(z.string()).max(maxAddresses),
 });
 
-type Dependencies = Pick<Parts, 'options' | 'host' | 'ranges' | 'pools' | 'shell'>;
+type Dependencies = Pick<Parts, 'options' | 'host' | 'ranges' | 'features' | 'shell'>;
 
-/** The addresses of two containers from the fullest blocks of each routed pool. */
-export function sampledContainers({ pools, shell, host }: Dependencies): readonly string[] {
-  if (host === undefined) return [];
-  const { runDirectory } = host;
-  const blocks = [...shell.state.blocks.values()].sort((a, b) => b.used - a.used);
-  const containers = pools.flatMap((pool) => {
-    if (pool.routes === 'none') return [];
-    const fullestBlocks = blocks.filter((block) => block.pool === pool.name).slice(0, 2);
-    const allocations = runDirectory.addresses((_, prefix) =>
-      fullestBlocks.some((block) => overlaps(prefixOf(block.prefix), prefix)),
-    );
-    // List only containers, because an address that a program allocated may be on no interface. Docker's containers
-    // count although their claims name no network namespace.
-    const live = validAddresses(allocations.map(({ address }) => address))
-      .slice(0, 64)
-      .filter((address) => {
-        const holder = runDirectory.holder(addressLocation(pool, address));
-        if (holder?.network === probeNetwork) return false;
-        return holder?.netnsState === 'present' || holder?.network === 'docker';
-      });
-    return live.slice(0, 2);
-  });
-  return containers.map(formatAddress);
-}
-
-/** Encodes this node's reply to `queryRoutes`. As probe targets it lists the tunnel's addresses, and some containers. */
+/** Encodes this node's reply to `queryRoutes`. */
 export function encodeOwnRoutes(parts: Dependencies): Uint8Array {
   const { options, host } = parts;
   const { port, addresses: tunnelAddresses = [] } = host?.tunnel?.status() ?? {};
-  const addresses = [...tunnelAddresses, ...sampledContainers(parts)].slice(0, maxAddresses);
-  return encode({
+  const own: RoutesReply = {
     mode: options.routes ?? 'none',
     ...(port && { port }),
     canEncrypt: true,
     isPeer: parts.ranges !== undefined,
     keepsRanges: parts.shell.state.namedRanges !== undefined,
-    addresses,
-  });
+    addresses: tunnelAddresses,
+  };
+  const reply = parts.features.reduce(
+    (each, feature) => feature.extendRoutesReply?.(each) ?? each,
+    own,
+  );
+  return encode({ ...reply, addresses: reply.addresses.slice(0, maxAddresses) });
 }
 
 /** See `Agent.askRoutes`. */

@@ -4,6 +4,7 @@ import type { Input } from '@hedgerow/core/internal/cluster';
 import { featureLevel } from '@hedgerow/core/internal/membership';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { silentLog } from '../../contract/log.ts';
+import { noBlockUser } from '../feature.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { announceAddresses } from './announcing.ts';
 
@@ -41,7 +42,8 @@ function node(options: Partial<Parts['options']> = {}, last?: object) {
     transport: { addresses: () => [] },
     events: new EventEmitter(),
     pools: [],
-    host: { pools: [], poolFiles: { write: () => true }, routes: { update: () => world.rounds++ } },
+    blocks: noBlockUser,
+    features: [{ announcing: { onAnnounced: () => world.rounds++ } }],
   } as unknown as Parts;
   const task = announceAddresses(
     parts,

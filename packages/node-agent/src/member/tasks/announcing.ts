@@ -21,18 +21,19 @@ import {
 } from '@hedgerow/core/internal/ranges';
 import { dialAddresses } from '../machine/announcement.ts';
 import { hostAddresses, maxAnnouncedAddresses } from '../machine/host.ts';
-import { ownPoolAddresses } from '../machine/poolAddresses.ts';
 import { listenAddresses } from '../runtime/network.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { rangePools } from '../runtime/poolKinds.ts';
 import type { Tasks } from '../runtime/tasks.ts';
-import { prepareLevelAnnouncement } from './optionalLevels.ts';
+import { levelOfFeatures, prepareLevelAnnouncement } from './optionalLevels.ts';
 import { intervalTask } from './schedule.ts';
 
 type Dependencies = Pick<
   Parts,
   | 'env'
+  | 'blocks'
   | 'events'
+  | 'features'
   | 'host'
   | 'log'
   | 'name'
@@ -53,19 +54,19 @@ const rangeDebounceMs = 20;
 
 type AnnouncementBody = Extract<Input, { type: 'announce' }>['body'];
 
-/** The addresses inside pools that other members must not allocate: the host's own, and those of Docker's allocator. */
-function poolAddressesOfHost({ host, pools }: Dependencies): readonly Cidr[] {
-  if (host === undefined) return [];
-  const { findings } = host;
-  const addresses = [...findings.currentNetwork().addresses, ...findings.usedByDocker];
-  return ownPoolAddresses(pools, { addresses });
+function machineAddresses(parts: Dependencies): readonly string[] {
+  return parts.features.reduce(
+    (found, { announcing }) => announcing?.machineAddresses?.(found) ?? found,
+    addressesOfHost(parts),
+  );
 }
 
 /** Creates the task that announces this node's addresses, at its start and after each change. */
 export function announceAddresses(
   parts: Dependencies,
-  readHostAddresses: () => readonly string[] = () => addressesOfHost(parts),
-  readPoolAddresses: () => readonly Cidr[] = () => poolAddressesOfHost(parts),
+  readHostAddresses: () => readonly string[] = () => machineAddresses(parts),
+  readPoolAddresses: () => readonly Cidr[] = () =>
+    parts.features.flatMap(({ announcing }) => announcing?.addressesInPools?.() ?? []),
 ): Tasks['announcer'] {
   let isRunning = false;
   let hosts: readonly string[] = [];
@@ -91,7 +92,8 @@ export function announceAddresses(
     const { level, ...newerFields } = levelAnnouncement;
     parts.shell.dispatch({ type: 'announce', body: { ...body, ...newerFields }, level });
     parts.host?.routes?.update();
-    parts.host?.poolFiles.write();
+    for (const { announcing } of parts.features) announcing?.onAnnounced?.();
+    parts.blocks.publishPools();
   };
   const timer = intervalTask(checkIntervalMs, announce);
   return {
@@ -132,11 +134,14 @@ function isUrgent(
 }
 
 /** Returns a function that soon calls `check` if a feature level may have changed. It is cheap to call after every input. */
-function createLevelCheck({ env, ranges, shell }: Dependencies, check: () => void): () => void {
+function createLevelCheck(
+  { env, features, ranges, shell }: Dependencies,
+  check: () => void,
+): () => void {
   let lastFingerprint = '';
   let isScheduled = false;
   return () => {
-    const fingerprint = `${env.replica.size} ${shell.state.booted} ${ranges?.needsLevel}`;
+    const fingerprint = `${env.replica.size} ${shell.state.booted} ${ranges?.needsLevel} ${levelOfFeatures(features)}`;
     if (fingerprint === lastFingerprint) return;
     lastFingerprint = fingerprint;
     // The program of a peer waits for its value. Only in a large cluster is the check worth a delay.
@@ -226,7 +231,11 @@ function buildAnnouncement(
   const dial = dialAddresses({ advertise, listen, listening: transport.addresses() }, hosts);
   const detectedEndpoints =
     parts.host?.tunnel?.announcedEndpoints(advertise, hosts, lastAnnouncement?.nodeAddresses) ??
-    hosts;
+    parts.features.reduce(
+      (found, { announcing }) =>
+        announcing?.nodeAddresses?.(found, lastAnnouncement?.nodeAddresses) ?? found,
+      hosts,
+    );
   const endpoints = nodeAddresses.length > 0 ? nodeAddresses : detectedEndpoints;
   const isCutOff = hosts.length === 0 && poolAddresses.length === 0;
   const ownAddresses = isCutOff

@@ -5,6 +5,7 @@ import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { recordId, type SignedRecord } from '@hedgerow/core/internal/entries';
 import { bytesOf, isRetired } from '@hedgerow/core/internal/replica';
 import { detach } from '../../support/bugs.ts';
+import type { StartInput } from '../feature.ts';
 import { type DepartureDeps, onForgotten, resumeLeave } from '../operations/departures.ts';
 import { pruneTokens } from '../operations/tokens.ts';
 import { alarmFor } from '../runtime/audience.ts';
@@ -13,7 +14,7 @@ import { updateTransportPeers } from '../runtime/network.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { ShellPorts, StoragePorts } from '../runtime/shell.ts';
 import type { BlockEffect, Tasks } from '../runtime/tasks.ts';
-import { type StartInput, storeOfflineBlocks } from '../setup/start.ts';
+import { storeOfflineBlocks } from '../setup/start.ts';
 import { withMemberNames } from '../status/reports.ts';
 import { type FailedVotes, watchFailedVotes } from './failedVotes.ts';
 

@@ -17,6 +17,7 @@ it('a node announces its tunnel key only once all members can read it, and keeps
   const announce = (node: SimNode): void => {
     const { level, ...offered } = prepareLevelAnnouncement({
       env: { replica: node.replica },
+      features: [],
       shell: { state: node.state },
       state: { store: { markLevel: () => ok(marked.add(node.name)) } },
       host: { pools: [], tunnel: encrypting.has(node) ? { key } : undefined },

@@ -9,20 +9,17 @@ import {
   encryptionLevel,
   featureLevel,
   highestLevel,
-  largeHostRangesLevel,
   rangesLevel,
 } from '@hedgerow/core/internal/membership';
-import { hasLargeBlocks } from '@hedgerow/core/internal/pool';
 import { membersBelowLevel } from '../admission/levels.ts';
+import type { Feature, NewerFields } from '../feature.ts';
 import type { Parts } from '../runtime/parts.ts';
 
-type Dependencies = Pick<Parts, 'env' | 'log' | 'ranges' | 'shell' | 'state' | 'host'>;
+type Dependencies = Pick<Parts, 'env' | 'features' | 'log' | 'ranges' | 'shell' | 'state' | 'host'>;
 
 /** What a node may announce. */
-interface LevelAnnouncement {
+interface LevelAnnouncement extends NewerFields {
   readonly level: number;
-  readonly tunnelKey?: string;
-  readonly value?: string;
 }
 
 /** Returns the level and fields to announce now. Before it returns a level above 5, it closes the database to older releases. */
@@ -35,20 +32,28 @@ export function prepareLevelAnnouncement(parts: Dependencies): LevelAnnouncement
     return { level: featureLevel };
   }
   const [tunnelKey, value] = [parts.host?.tunnel?.key, parts.ranges?.value];
+  const fields = parts.features.map(({ announcing }) =>
+    announcing?.newerFields?.((needed) => allSupport(parts, needed)),
+  );
   return {
-    level,
+    ...Object.assign({ level }, ...fields),
     ...(tunnelKey && allSupport(parts, encryptionLevel) && { tunnelKey }),
     ...(value && allSupport(parts, rangesLevel) && { value }),
   };
 }
 
+/** The highest level that one of these features needs now, or 0. */
+export function levelOfFeatures(features: readonly Feature[]): number {
+  return Math.max(0, ...features.map(({ announcing }) => announcing?.level?.() ?? 0));
+}
+
 /** The highest level that this node, the replicated set or another member needs. */
-function wantedLevel({ env, ranges, host, shell }: Dependencies): number {
+function wantedLevel({ env, features, ranges, host, shell }: Dependencies): number {
   const { levels, members } = env.replica;
   let level = Math.max(featureLevel, levels.needed, shell.state.level ?? 0);
   if (host?.tunnel?.key !== undefined) level = Math.max(level, encryptionLevel);
   if (ranges?.needsLevel) level = Math.max(level, rangesLevel);
-  if (host?.pools.some(hasLargeBlocks)) level = Math.max(level, largeHostRangesLevel);
+  level = Math.max(level, levelOfFeatures(features));
   for (const member of members.keys()) level = Math.max(level, levels.of(member));
   return Math.min(level, highestLevel);
 }
