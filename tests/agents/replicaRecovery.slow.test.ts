@@ -45,9 +45,9 @@ function move(at: number): void {
 
 /** Runs `action` on the next replica that opens, as soon as its agent has started. */
 function afterNextStart(action: (running: starting.RunningMember) => Promise<unknown>): void {
-  const { startMember } = starting;
-  vi.spyOn(starting, 'startMember').mockImplementationOnce(async (options, role) => {
-    const started = await startMember(options, role);
+  const { runMember } = starting;
+  vi.spyOn(starting, 'runMember').mockImplementationOnce(async (options, role) => {
+    const started = await runMember(options, role);
     await action(must(started));
     return started;
   });

@@ -8,8 +8,24 @@ import { withPublicCode } from '../library/errors.ts';
 import { openMember } from '../library/openMember.ts';
 import { parseSettings } from '../library/options.ts';
 import { durablePoolKind, parseFoundingPools } from '../library/poolSpecs.ts';
+import type { LibraryRole } from '../library/role.ts';
 import type { RunningMember } from '../library/runningMember.ts';
 import { checkSetPool, setPool } from '../library/setPool.ts';
+import { withServers } from './servers.ts';
+
+const replica: LibraryRole = {
+  kind: 'replica',
+  async features() {
+    const { ipam } = await import('../ipam/feature.ts');
+    const { containers } = await import('../containers/feature.ts');
+    return [ipam(), containers()];
+  },
+  serve: withServers,
+  async beforeRejoin({ stateDir }) {
+    const { archiveNames } = await import('../ipam/names/archivedNames.ts');
+    return archiveNames(stateDir);
+  },
+};
 
 /**
  * Starts a replica of an allocator inside this program. It reopens the replica in `stateDir`, and waits for the others only if `pools` was edited. If that
@@ -23,7 +39,7 @@ export async function openIpam<Value = unknown>(
 ): Promise<IpamResult<Ipam<Value>>> {
   const settings = parseSettings(options, parseFoundingPools);
   if (!settings.ok) return withPublicCode(settings, 'cannot-start');
-  const running = await openMember({ ...settings.value, role: { kind: 'replica' } }, options);
+  const running = await openMember({ ...settings.value, role: replica }, options);
   if (!running.ok) return withPublicCode(running, 'cannot-start');
   const edited = await applyPools(running.value, settings.value.specs, options.signal);
   if (edited.ok) return ok(ipamHandle(running.value) as Ipam<Value>);

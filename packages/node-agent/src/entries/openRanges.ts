@@ -9,6 +9,7 @@ import type { Ranges, RangesOptions } from '../contract/ranges.ts';
 import { withPeerCode } from '../library/errors.ts';
 import { openMember } from '../library/openMember.ts';
 import { parseSettings, type Settings } from '../library/options.ts';
+import type { LibraryRole } from '../library/role.ts';
 import { isMemberId } from '../member/identity/keys/index.ts';
 import { checkStateDirUnused } from '../member/store/index.ts';
 import { rangesHandle } from '../ranges/handle.ts';
@@ -18,6 +19,26 @@ import { standDown } from '../ranges/standDown.ts';
 import { prepareRanges } from '../ranges/start.ts';
 import { encodeValue } from '../support/nameValues.ts';
 import { optional } from '../support/options.ts';
+import { withServers } from './servers.ts';
+
+/** A peer publishes `value`, a JSON text. */
+function peerRole(value: string | undefined): LibraryRole {
+  return {
+    kind: 'peer',
+    async features() {
+      const { ipam } = await import('../ipam/feature.ts');
+      const { ranges } = await import('../ranges/feature.ts');
+      return [ipam(), ranges(value)];
+    },
+    serve: (agent, options) => withServers(agent, options, { isPeer: true }),
+    async beforeRejoin(options) {
+      const { warnOfLostRanges } = await import('../ranges/lostRanges.ts');
+      const { archiveNames } = await import('../ipam/names/archivedNames.ts');
+      warnOfLostRanges(options);
+      return archiveNames(options.stateDir);
+    },
+  };
+}
 
 /**
  * Starts a peer inside this program, and returns once it may use its ranges. If `stateDir` is empty, the peer joins or founds a cluster
@@ -54,7 +75,7 @@ async function open(allOptions: RangesOptions): Promise<Result<Ranges>> {
     {
       ...settings.value,
       agent: peerOptions(settings.value.agent),
-      role: { kind: 'peer', value: json.value },
+      role: peerRole(json.value),
     },
     options,
   );

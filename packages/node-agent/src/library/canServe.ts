@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { createServer, type ListenOptions } from 'node:net';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { defaultRunDir } from '@hedgerow/core/internal/claims';
-import { createSocketDir } from '../entries/createAgent.ts';
 import { defaultListen } from '../member/transport/agentAddress.ts';
 import { parseEndpoint } from '../support/listen.ts';
+import { createSocketDir } from '../support/socketDir.ts';
 import type { Settings } from './options.ts';
 import { listenOptionsOf } from './soleFounder.ts';
 

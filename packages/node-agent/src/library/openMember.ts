@@ -13,7 +13,7 @@ import { refuseAborted } from './errors.ts';
 import { joinOrFoundCluster } from './firstStart.ts';
 import { becomeOperator } from './invitation.ts';
 import type { Settings } from './options.ts';
-import { type RunningMember, startMember } from './runningMember.ts';
+import { type RunningMember, runMember } from './runningMember.ts';
 import { withStartLock } from './startLock.ts';
 import { openFunctions } from './terms.ts';
 import { waitForGuardians } from './untilGuarded.ts';
@@ -66,7 +66,7 @@ async function start(settings: Settings, options: IpamOptions): Promise<Result<R
     const { openListedReplica } = await import('./replicas/open.ts');
     return openListedReplica(settings, list, options);
   }
-  return isNew ? startNewMember(settings, options) : startMember(agent, role, invitation);
+  return isNew ? startNewMember(settings, options) : runMember(agent, role, invitation);
 }
 
 async function startNewMember(
@@ -79,7 +79,7 @@ async function startNewMember(
     settings,
   );
   if (!initialized.ok) return initialized;
-  const started = await startMember(agentOptions, { ...role, ...initialized.value }, invitation);
+  const started = await runMember(agentOptions, { ...role, ...initialized.value }, invitation);
   await initialized.value.release?.();
   // A peer of `openRanges` has no vote to wait for.
   if (!started.ok || role.kind === 'peer') return started;

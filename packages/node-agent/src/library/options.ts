@@ -5,7 +5,6 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { checkPools, type Pool } from '@hedgerow/core/internal/pool';
 import type { AgentOptions } from '../contract/agent.ts';
 import type { IpamOptions } from '../contract/ipam.ts';
-import type { LibraryRole } from '../member/runtime/parts.ts';
 import { checkAgentOptions, logSchema } from '../member/setup/checkOptions.ts';
 import { parseAgentAddress } from '../member/transport/agentAddress.ts';
 import { withMultiaddrs } from '../support/hostPort.ts';
@@ -20,6 +19,7 @@ import { withPublicCode } from './errors.ts';
 import { type Invitation, parseInvitation } from './invitation.ts';
 import { poolSpecOf } from './poolDefinition.ts';
 import { type ReplicaList, replicaListOf } from './replicas/list.ts';
+import type { LibraryRole } from './role.ts';
 import { withoutUndefined } from './withoutUndefined.ts';
 
 /** The parsed options. */

@@ -4,9 +4,8 @@ import { must, ok, type Result, refuse } from '@hedgerow/core';
 import { decodeGenesis } from '@hedgerow/core/internal/membership';
 import type { Agent, AgentOptions } from '../contract/agent.ts';
 import type { Log } from '../contract/log.ts';
-import { startWithServers } from '../entries/createAgent.ts';
 import { readMembershipEnd } from '../member/runtime/memberEnd.ts';
-import type { LibraryRole } from '../member/runtime/parts.ts';
+import type { PortSharing } from '../member/runtime/parts.ts';
 import type { OpenedState, Store } from '../member/store/index.ts';
 import type { OwnRanges } from '../ranges/ownRanges.ts';
 import { detach } from '../support/bugs.ts';
@@ -14,6 +13,7 @@ import { nextTurn } from '../support/turns.ts';
 import { warnProgram } from '../support/warnProgram.ts';
 import { refusePeerRemoved, refuseRemoved } from './errors.ts';
 import type { Invitation, Membership } from './invitation.ts';
+import type { LibraryRole } from './role.ts';
 import { openFunctions } from './terms.ts';
 
 /** A replica whose agent has started. */
@@ -28,19 +28,28 @@ export interface RunningMember {
 }
 
 /** Starts the agent. Codes: `left`, `cannot-join`, and those of `createAgent`. */
-export async function startMember(
+export async function runMember(
   options: AgentOptions,
-  role: LibraryRole,
+  role: LibraryRole & PortSharing,
   invitation?: Invitation,
 ): Promise<Result<RunningMember>> {
   await nextTurn();
   const { stateDir, peers = [], log } = options;
-  const started = await startWithServers(options, {
+  // Load the member on demand. It is most of the library's code, so a static import would stall the program longer.
+  const [{ startMember }, features] = await Promise.all([
+    import('../member/startMember.ts'),
+    role.features(),
+  ]);
+  await nextTurn();
+  const started = await startMember(options, features, {
     ...role,
     checkState: (state) => checkMembership(state, stateDir, role, invitation),
   });
   if (!started.ok) return started;
-  const { agent, parts } = started.value;
+  const served = await role.serve(started.value.agent, options);
+  if (!served.ok) return served;
+  const agent = served.value;
+  const { parts } = started.value;
   const { store } = parts.state;
   agent.on('failed', (error) => warnOfFailure(log, role, error));
   if (invitation !== undefined) detach(agent.reconnect(invitation.token));

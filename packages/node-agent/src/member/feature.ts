@@ -37,6 +37,8 @@ export interface Feature {
 
   connected?(peer: MemberId): void;
   disconnected?(peer: MemberId): void;
+  /** A member has sent a frame with `Transport.sendNameLog`. The feature must validate it. */
+  onFrame?(from: MemberId, frame: Uint8Array): void;
   /** Answers another member's question. Returns undefined if the question is not for this feature. */
   answer?(question: Uint8Array, from: MemberId): Uint8Array | undefined;
 

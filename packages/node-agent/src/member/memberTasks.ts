@@ -1,8 +1,6 @@
 /** The tasks of every kind of agent, and the order in which all tasks start and stop. */
 
 import { createDurableTask } from '../containers/durable/task.ts';
-import { compareArchives } from '../ipam/names/compareArchives.ts';
-import { replicateNames } from '../ipam/names/replicate.ts';
 import { watchDuplicates } from './addresses/watchDuplicates.ts';
 import type { Parts } from './runtime/parts.ts';
 import type { Task, Tasks } from './runtime/tasks.ts';
@@ -46,7 +44,6 @@ export function startTasks(parts: Parts, startReducer: () => void): () => void {
     tasks.statusPublisher,
     tasks.requests,
     tasks.durable,
-    replicateNames(parts, tasks),
     tasks.effects,
     { start: startReducer },
     ...ofFeatures.flatMap(({ afterReducer = [] }) => afterReducer),
@@ -60,7 +57,6 @@ export function startTasks(parts: Parts, startReducer: () => void): () => void {
     releaseFormerMemberPins(parts),
     resendKeys(parts),
     reserveDiskSpace(parts),
-    compareArchives(parts),
     watchSlowness(parts),
     watchMixedKinds(parts),
   ];

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { must } from '@hedgerow/core';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Agent, AgentOptions } from '../contract/agent.ts';
-import { createAgent } from '../entries/startAgent.ts';
+import { startAgent } from '../entries/startAgent.ts';
 import { initCluster } from './setup/initCluster.ts';
 import { openState } from './store/index.ts';
 
@@ -28,7 +28,7 @@ const machine = { machine: 'a'.repeat(31) + 1 };
 async function started(options: Partial<AgentOptions> = {}): Promise<Agent> {
   const places = { stateDir: join(home, 'state'), runDir: join(home, 'run') };
   const listen = ['/ip4/127.0.0.1/tcp/0'];
-  const agent = must(await createAgent({ ...places, listen, name: 'alder', machine, ...options }));
+  const agent = must(await startAgent({ ...places, listen, name: 'alder', machine, ...options }));
   running.push(agent);
   return agent;
 }
@@ -151,7 +151,7 @@ describe('an agent', () => {
 
   it('refuses options of the wrong type, and leaves its store unlocked', async () => {
     const places = { stateDir: join(home, 'state'), runDir: join(home, 'run') };
-    const refused = await createAgent({ ...places, listen: [4710 as unknown as string] });
+    const refused = await startAgent({ ...places, listen: [4710 as unknown as string] });
     const message = '`listen[0]` must be a string, not 4710';
     expect(refused).toEqual({ ok: false, error: { code: 'bad-option', message } });
     must(openState(places.stateDir)).store.close();
@@ -159,8 +159,8 @@ describe('an agent', () => {
 
   it('refuses paths that depend on the working directory', async () => {
     const refused = { error: { code: 'relative-path' } };
-    expect(await createAgent({ stateDir: 'state' })).toMatchObject(refused);
-    expect(await createAgent({ stateDir: join(home, 'state'), runDir: 'run' })).toMatchObject(
+    expect(await startAgent({ stateDir: 'state' })).toMatchObject(refused);
+    expect(await startAgent({ stateDir: join(home, 'state'), runDir: 'run' })).toMatchObject(
       refused,
     );
     expect(initCluster({ stateDir: 'state', cluster: 'a', pools: [] })).toMatchObject(refused);
@@ -174,7 +174,7 @@ describe('an agent', () => {
     must(store.putNotes({ left: 'yes' }));
     store.close();
     const places = { stateDir: join(home, 'state'), runDir: join(home, 'run') };
-    const refused = await createAgent({ ...places, listen: [] });
+    const refused = await startAgent({ ...places, listen: [] });
     expect(refused).toMatchObject({
       error: { code: 'left', message: expect.stringMatching(/rejoin TOKEN.*1 address is still/) },
     });

@@ -14,7 +14,7 @@ import { agentHandle } from './operations/handle.ts';
 import { assembleParts, openNode } from './runtime/assemble.ts';
 import { createEventBuffer } from './runtime/eventBuffer.ts';
 import { checkNotLeft, stopReason } from './runtime/memberEnd.ts';
-import type { LibraryRole, Parts } from './runtime/parts.ts';
+import type { Parts, StartOptions } from './runtime/parts.ts';
 import { checkAgentOptions } from './setup/checkOptions.ts';
 import { buildStartInput, loadBootNonces } from './setup/start.ts';
 import { type OpenedState, openState } from './store/index.ts';
@@ -42,7 +42,7 @@ export interface StartedMember {
 export async function startMember(
   options: AgentOptions,
   features: readonly FeatureSpec[],
-  role?: LibraryRole,
+  role?: StartOptions,
 ): Promise<Result<StartedMember>> {
   const checked = checkAgentOptions(options);
   if (!checked.ok) return checked;
@@ -69,7 +69,7 @@ export async function openParts(
   options: AgentOptions,
   state: OpenedState,
   specs: readonly FeatureSpec[],
-  role?: LibraryRole,
+  role?: StartOptions,
 ): Promise<Result<Parts>> {
   const roleCheck = role?.checkState?.(state);
   if (roleCheck?.ok === false) return roleCheck;
@@ -93,7 +93,7 @@ export async function openParts(
   return parts;
 }
 
-async function run(parts: Parts, role: LibraryRole | undefined): Promise<Result<Agent>> {
+async function run(parts: Parts, role: StartOptions | undefined): Promise<Result<Agent>> {
   const notLeftCheck = await checkNotLeft(parts);
   if (!notLeftCheck.ok) return notLeftCheck;
   const startInput = buildStartInput(parts);

@@ -46,7 +46,7 @@ export const agentCommand: CommandSpec = {
     await nextTurn();
     await import('../../member/store/index.ts');
     await nextTurn();
-    const [{ createAgent }, { acceptContainerRestart }, { clearSocket }, { createLog }] =
+    const [{ startAgent }, { acceptContainerRestart }, { clearSocket }, { createLog }] =
       await Promise.all([
         import('../../entries/startAgent.ts'),
         import('../../containers/containerNode.ts'),
@@ -79,7 +79,7 @@ export const agentCommand: CommandSpec = {
     // Listen for signals only once, so that none is lost while the node restarts.
     const untilStopped = (): Promise<string> => (stopped ??= io.untilStopped());
     for (;;) {
-      const created = await createAgent({ ...agentOptions(config, log), ...diskFlags });
+      const created = await startAgent({ ...agentOptions(config, log), ...diskFlags });
       if (!created.ok) return created;
       const ended = await runUntilEnd(config, untilStopped, created.value, log);
       if (!ended.ok || ended.value === undefined) return ended;

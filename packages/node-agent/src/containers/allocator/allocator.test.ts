@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { must, ok } from '@hedgerow/core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Agent, createAgent, initCluster } from '../../member/index.ts';
+import { startAgent } from '../../entries/startAgent.ts';
+import { type Agent, initCluster } from '../../member/index.ts';
 import { type Allocator, openAllocator } from './index.ts';
 import { listImportedModules } from './testModules.ts';
 
@@ -20,7 +21,7 @@ beforeAll(async () => {
     'lan=10.9.0.0/24,gateway=none',
   ];
   must(initCluster({ stateDir, cluster: 'one', pools }));
-  agent = must(await createAgent({ stateDir, runDir, listen: ['/ip4/127.0.0.1/tcp/0'] }));
+  agent = must(await startAgent({ stateDir, runDir, listen: ['/ip4/127.0.0.1/tcp/0'] }));
   docker = must(openAllocator({ network: 'docker', runDir }));
 }, 120_000);
 afterAll(async () => {

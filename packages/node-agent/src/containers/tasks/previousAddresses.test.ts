@@ -6,7 +6,7 @@ import { must } from '@hedgerow/core';
 import { contains, prefixOf } from '@hedgerow/core/address';
 import { afterEach, expect, it, vi } from 'vitest';
 import type { AgentOptions } from '../../contract/agent.ts';
-import { createAgent } from '../../entries/startAgent.ts';
+import { startAgent } from '../../entries/startAgent.ts';
 import { type Agent, initCluster } from '../../member/index.ts';
 import { allocate } from '../allocator/allocate.ts';
 import { release } from '../allocator/allocations.ts';
@@ -39,7 +39,7 @@ async function boot(isNew = true): Promise<void> {
   const bootId = `b007000${isNew ? ++boots : boots}`;
   ground = { host: { ...nodeHost, bootId: () => bootId }, root: runDir, network: 'pods' };
   agent = must(
-    await createAgent({ ...options, stateDir, runDir, bootId, listen: ['/ip4/127.0.0.1/tcp/0'] }),
+    await startAgent({ ...options, stateDir, runDir, bootId, listen: ['/ip4/127.0.0.1/tcp/0'] }),
   );
   must(await agent.untilReady());
 }

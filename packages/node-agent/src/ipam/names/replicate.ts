@@ -2,15 +2,12 @@
 import type { NameChange } from '@hedgerow/core/internal/nameLog';
 import type { DurableEvent } from '../../contract/durable.ts';
 import type { Parts } from '../../member/runtime/parts.ts';
-import type { Task, Tasks } from '../../member/runtime/tasks.ts';
+import type { Task } from '../../member/runtime/tasks.ts';
 import { eachInTurns } from '../../support/turns.ts';
 import { allocationFor } from './methods.ts';
 
 /** Creates the task that runs this node's replica of the name log. */
-export function replicateNames(
-  parts: Parts,
-  { statusPublisher }: Pick<Tasks, 'statusPublisher'>,
-): Task {
+export function replicateNames(parts: Parts): Task {
   const { sharedNames, events, transport, log } = parts;
   const refresh = (): void => sharedNames.refresh();
   let reportQueue = Promise.resolve();
@@ -28,7 +25,7 @@ export function replicateNames(
               log.error({ error: error.stack }, 'a listener of the event "durable" failed'),
             );
         },
-        onStatus: statusPublisher.publishSoon,
+        onStatus: parts.tasks.statusPublisher.publishSoon,
         fail(error) {
           log.error(
             { error: error.stack },

@@ -4,18 +4,14 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { maxVoters } from '@hedgerow/core/internal/nameLog';
 import type { Agent } from '../../contract/agent.ts';
 import type { IpamOptions } from '../../contract/ipam.ts';
-import { withServers } from '../../entries/createAgent.ts';
-import { archiveNames } from '../../ipam/names/archivedNames.ts';
 import { archiveMember, readStoredMember } from '../../member/setup/storedMember.ts';
 import { checkStateDirUnused } from '../../member/store/index.ts';
 import { defaultListen } from '../../member/transport/agentAddress.ts';
 import { preloadLibp2p } from '../../member/transport/index.ts';
-import { readStoredRanges } from '../../ranges/ownRanges.ts';
-import { warnProgram } from '../../support/warnProgram.ts';
 import { refusePeerRemoved } from '../errors.ts';
 import type { Settings } from '../options.ts';
 import { lostMajorityAdvice } from '../quorumAdvice.ts';
-import { type RunningMember, startMember } from '../runningMember.ts';
+import { type RunningMember, runMember } from '../runningMember.ts';
 import { waitForGuardians } from '../untilGuarded.ts';
 import { isLeavingOrRemoved, isRemoved, pollService } from './answer.ts';
 import { clusterAnswers, describeFailures, isFoundingComplete } from './decide.ts';
@@ -81,7 +77,7 @@ async function tryOpenReplica(
   }
   // `openRanges` waits for guardians once the peer has its ranges.
   if (mustWait && self.role.kind !== 'peer') await waitForGuardians(agent, signal);
-  const served = await withServers(agent, settings.agent, settings.role);
+  const served = await settings.role.serve(agent, settings.agent);
   return served.ok ? ok({ ...started.value, agent: served.value }) : served;
 }
 
@@ -108,21 +104,8 @@ async function archiveIfRemoved(self: LocalReplica, signal: AbortSignal): Promis
       'This replica was removed, and `replicas` does not list it. Add its entry to join again, or stop it and erase its `stateDir`.',
     );
   self.log.info({ member }, 'this replica was removed but is listed: joining as a new member');
-  if (self.role.kind === 'peer') warnOfLostRanges(self.options);
-  const savedNames = await archiveNames(stateDir);
-  return savedNames.ok ? archiveMember(stateDir) : savedNames;
-}
-
-/** Warns that a removed peer has lost its ranges. One that has left by itself has none. */
-function warnOfLostRanges({ stateDir, log }: LocalReplica['options']): void {
-  const stored = readStoredRanges(stateDir);
-  if (stored.ok && stored.value.length === 0) return;
-  const prefixes = stored.ok ? ` (${stored.value.map(({ prefix }) => prefix).join(', ')})` : '';
-  warnProgram(
-    log,
-    'HEDGEROW_REMOVED',
-    `openRanges: this peer was removed, and joins as a new one without its allocations. Its earlier ranges${prefixes} have ended. Stop what uses them, and use only those of own().`,
-  );
+  const saved = await self.role.beforeRejoin(self.options);
+  return saved.ok ? archiveMember(stateDir) : saved;
 }
 
 async function isInReplicaList(self: LocalReplica): Promise<boolean> {
@@ -149,7 +132,7 @@ async function start(
       listen,
       peers: [...otherAddresses, ...(options.peers ?? [])],
     };
-    return startMember(agentOptions, { ...self.role, release, polls: pollService(self) });
+    return runMember(agentOptions, { ...self.role, release, polls: pollService(self) });
   };
   const started = await startOnOwnPort(self, startAt);
   await release?.();

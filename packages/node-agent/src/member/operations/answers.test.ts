@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { must, ok } from '@hedgerow/core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Agent } from '../../contract/agent.ts';
-import { createAgent } from '../../entries/startAgent.ts';
+import { startAgent } from '../../entries/startAgent.ts';
 import { decodeToken } from '../identity/token/index.ts';
 import { initCluster } from '../setup/initCluster.ts';
 
@@ -24,7 +24,7 @@ beforeAll(async () => {
   } as const;
   must(initCluster({ stateDir, cluster: 'one', pools: [pool] }));
   const listen = ['/ip4/127.0.0.1/tcp/0'];
-  agent = must(await createAgent({ stateDir, runDir, listen, name: 'alder', restMs: 60_000 }));
+  agent = must(await startAgent({ stateDir, runDir, listen, name: 'alder', restMs: 60_000 }));
 });
 afterAll(async () => {
   await agent.stop();

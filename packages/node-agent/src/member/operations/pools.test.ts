@@ -8,7 +8,7 @@ import { type Pool, parsePoolSpec } from '@hedgerow/core/internal/pool';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import type { Agent } from '../../contract/agent.ts';
 import type { PoolReport } from '../../contract/pools.ts';
-import { createAgent } from '../../entries/startAgent.ts';
+import { startAgent } from '../../entries/startAgent.ts';
 import { createKey, loadAuthorityKey, signerOf } from '../identity/keys/index.ts';
 import { initCluster } from '../setup/initCluster.ts';
 
@@ -20,7 +20,7 @@ const bootId = '01234567-89ab-cdef-0123-456789abcdef';
 async function started(): Promise<Agent> {
   const listen = ['/ip4/127.0.0.1/tcp/0'];
   const [stateDir, runDir] = [join(home, 'state'), join(home, 'run')];
-  return must(await createAgent({ stateDir, runDir, listen, name: 'alder', bootId }));
+  return must(await startAgent({ stateDir, runDir, listen, name: 'alder', bootId }));
 }
 
 /** One node with two pools, of which one was made with an exclusion, for all tests. */

@@ -7,6 +7,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { containers } from '../../containers/feature.ts';
 import type { Host } from '../../containers/host.ts';
 import { effectiveCooldownMs, runLocation } from '../../containers/locations.ts';
+import { ipam } from '../../ipam/feature.ts';
 import { initCluster } from '../setup/initCluster.ts';
 import { openParts } from '../startMember.ts';
 import { type OpenedState, openState } from '../store/index.ts';
@@ -29,7 +30,10 @@ afterEach(() => {
 async function assembled(): Promise<Host> {
   const places = { stateDir: join(home, 'state'), runDir: join(home, 'run') };
   return must(
-    await openParts({ ...places, bootId, listen: [], name: 'alder' }, state, [containers()]),
+    await openParts({ ...places, bootId, listen: [], name: 'alder' }, state, [
+      ipam(),
+      containers(),
+    ]),
   ).host as Host;
 }
 

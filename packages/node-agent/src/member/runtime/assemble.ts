@@ -9,7 +9,6 @@ import { DurableAddresses } from '../../containers/rundir/durable.ts';
 import { nodeFiles } from '../../containers/rundir/nodeFiles.ts';
 import type { AgentEvents, AgentOptions } from '../../contract/agent.ts';
 import { type Log, silentLog } from '../../contract/log.ts';
-import { SharedNames } from '../../ipam/names/nameLog.ts';
 import { GuestTracker } from '../admission/access.ts';
 import { createMemberPoll, PreSharedKeys } from '../admission/preSharedKeys.ts';
 import { noBlockUser } from '../feature.ts';
@@ -39,8 +38,6 @@ export async function assembleParts(
 ): Promise<Result<Parts>> {
   const parts = (): Parts => assembled;
   const { log, env, shell } = node;
-  const sharedNames = await SharedNames.open(node);
-  if (!sharedNames.ok) return sharedNames;
   const preSharedKeys = PreSharedKeys.open(node);
   if (!preSharedKeys.ok) return preSharedKeys;
   const accessControl = {
@@ -53,7 +50,7 @@ export async function assembleParts(
     ...accessControl,
     transport,
     durable: createDurableAddresses(node, parts),
-    sharedNames: sharedNames.value,
+    sharedNames: undefined as never,
     pollMembers: createMemberPoll(transport, env.replica),
     ...openJournal(log),
     startedMs: performance.now(),

@@ -70,7 +70,9 @@ export async function openTransport(
         shell.dispatch({ type: 'disconnected', peer, isSilent });
         for (const feature of parts().features) feature.disconnected?.(peer);
       },
-      onNameLog: (from, frame) => parts().sharedNames.receive(from, frame),
+      onNameLog: (from, frame) => {
+        for (const feature of parts().features) feature.onFrame?.(from, frame);
+      },
       onDialFault: (fault) => reportDialFault(parts(), fault),
       rejectionReason: (peer) => explainNonMember(node, peer),
       onKeys: (from, encodedRing) => exchangeKeyRing(preSharedKeys, transport, from, encodedRing),

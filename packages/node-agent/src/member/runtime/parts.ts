@@ -49,17 +49,18 @@ export interface StoredNode {
   readonly library: LibraryKind | undefined;
 }
 
-/** How the library opens a member. A peer publishes `value`, a JSON text. */
-export type LibraryRole = PortSharing &
-  ({ readonly kind: 'replica' } | { readonly kind: 'peer'; readonly value: string | undefined });
+/** What an entry point passes to `startMember`, beside the user's options and the features. */
+export interface StartOptions extends PortSharing {
+  readonly kind?: LibraryKind;
+  /** Refuses a state directory before anything in it changes. */
+  readonly checkState?: (state: OpenedState) => Result<void>;
+}
 
 /** What the library does on the agent's port, before and after the agent starts. */
 export interface PortSharing {
   /** Frees the port. The agent calls it just before it listens, so that the port never seems unused. */
   readonly release?: (() => Promise<void>) | undefined;
   readonly polls?: PollService | undefined;
-  /** Refuses a state directory before anything in it changes. */
-  readonly checkState?: (state: OpenedState) => Result<void>;
 }
 
 /** The parts of a running member. */
@@ -82,7 +83,7 @@ export interface Parts extends StoredNode {
   readonly tasks: Tasks;
   readonly reports: TaskReports;
   readonly durable: DurableAddresses;
-  readonly sharedNames: SharedNames;
+  sharedNames: SharedNames;
   /** The safety checks that could not run, by name. */
   readonly failedChecks: Map<string, Waiting>;
 }

@@ -9,7 +9,7 @@ import { encodeEntry, signAddition } from '@hedgerow/core/internal/entries';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type Allocator, openAllocator } from '../../containers/allocator/index.ts';
 import { silentLog } from '../../contract/log.ts';
-import { createAgent } from '../../entries/startAgent.ts';
+import { startAgent } from '../../entries/startAgent.ts';
 import { loadAuthorityKey, signerOf } from '../../member/identity/keys/index.ts';
 import { type Agent, initCluster } from '../../member/index.ts';
 import { type Driver, startDriver } from './driver.ts';
@@ -55,7 +55,7 @@ beforeAll(async () => {
     'blocks=10.9.0.0/24,subnet=block,block=28',
   ];
   must(initCluster({ stateDir, cluster: 'one', pools }));
-  agent = must(await createAgent({ stateDir, runDir, listen: ['/ip4/127.0.0.1/tcp/0'] }));
+  agent = must(await startAgent({ stateDir, runDir, listen: ['/ip4/127.0.0.1/tcp/0'] }));
   must(await agent.untilReady());
   docker = must(openAllocator({ network: 'docker', runDir }));
   await start();

@@ -1,0 +1,16 @@
+/** What `openIpam` and `openRanges` each tell the code that they share. */
+import type { Result } from '@hedgerow/core';
+import type { LibraryKind } from '@hedgerow/core/internal/diagnostics';
+import type { Agent, AgentOptions } from '../contract/agent.ts';
+import type { FeatureSpec } from '../member/startMember.ts';
+
+/** The member that an entry point opens. */
+export interface LibraryRole {
+  readonly kind: LibraryKind;
+  /** Loads the features that the member runs. A static import would add them to the start of every program. */
+  features(): Promise<readonly FeatureSpec[]>;
+  /** Starts the servers that the options ask for. A refusal stops the agent. */
+  serve(agent: Agent, options: AgentOptions): Promise<Result<Agent>>;
+  /** Reads what a removed member had, before its state moves aside and it joins as a new one. */
+  beforeRejoin(options: AgentOptions): Promise<Result<void>>;
+}
