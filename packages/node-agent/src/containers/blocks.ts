@@ -8,6 +8,7 @@ import type { Pool } from '@hedgerow/core/internal/pool';
 import type { BlockUser } from '../member/feature.ts';
 import type { Parts } from '../member/runtime/parts.ts';
 import type { BlockEffect } from '../member/runtime/tasks.ts';
+import type { MemberKind } from '../member/transport/index.ts';
 import { isNeverHost } from './bootId.ts';
 import type { WatchedHost } from './watchers.ts';
 
@@ -32,6 +33,10 @@ export class ContainerBlocks implements BlockUser {
 
   hasExpired(): boolean {
     return this.#host()?.runDirectory.hasExpired() ?? false;
+  }
+
+  get kind(): MemberKind {
+    return this.#host() ? 'host' : 'replica';
   }
 
   scan(mayReuse?: boolean): Promise<void> | undefined {

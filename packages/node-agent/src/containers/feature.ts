@@ -15,7 +15,7 @@ import type {
 } from '../member/feature.ts';
 import type { Parts } from '../member/runtime/parts.ts';
 import type { FeatureSpec } from '../member/startMember.ts';
-import { checkStateKind } from '../ranges/ownRanges.ts';
+import { checkNoPeerState } from '../ranges/stateKind.ts';
 import { detach } from '../support/bugs.ts';
 import { hostAnnouncing } from './announcing.ts';
 import { ContainerBlocks } from './blocks.ts';
@@ -24,13 +24,14 @@ import { runLocation } from './locations.ts';
 import { stopAddTimings } from './rundir/addTimings.ts';
 import { serveLaterPools } from './serveLaterPools.ts';
 import { routedHostHealth, sampledContainers } from './status/health.ts';
+import { releaseFormerMemberPins } from './tasks/formerPins.ts';
 import { markRunDir } from './tasks/markRunDir.ts';
 import type { WatchedHost } from './watchers.ts';
 
 /** The feature that serves containers. Codes: `state-kind`, `run-directory`, `bad-pool`. */
 export function containers(): FeatureSpec {
   return {
-    checkState: ({ store }, { stateDir }, hasRun) => checkStateKind(stateDir, false, store, hasRun),
+    checkState: ({ store }, { stateDir }) => checkNoPeerState(stateDir, store),
     async open(parts, hasRun) {
       const feature = new Containers(parts);
       const opened = await feature.openHost(hasRun);
@@ -77,12 +78,13 @@ export class Containers implements Feature {
   }
 
   tasks(): FeatureTasks {
-    return (
-      this.host?.watchers.order() ?? {
-        beforeReducer: [serveLaterPools(this.#parts, this)],
-        afterReducer: [markRunDir(this.#parts)],
-      }
-    );
+    const parts = this.#parts;
+    const tasks: FeatureTasks = this.host?.watchers.order() ?? {
+      beforeReducer: [serveLaterPools(parts, this)],
+      afterReducer: [markRunDir(parts)],
+    };
+    const { afterReducer = [] } = tasks;
+    return { ...tasks, afterReducer: [...afterReducer, releaseFormerMemberPins(parts)] };
   }
 
   async close(reason: string | undefined): Promise<void> {

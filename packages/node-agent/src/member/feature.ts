@@ -8,6 +8,8 @@ import type {
   BlockUsage,
   ClusterEvent,
   Input,
+  Message,
+  OfflineMarks,
   Waiting,
 } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
@@ -16,6 +18,7 @@ import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Agent } from '../contract/agent.ts';
 import type { Status } from '../contract/status.ts';
 import type { BlockEffect, Task } from './runtime/tasks.ts';
+import type { MemberKind } from './transport/types.ts';
 
 /** Something that runs on a member. */
 export interface Feature {
@@ -39,6 +42,10 @@ export interface Feature {
   disconnected?(peer: MemberId): void;
   /** A member has sent a frame with `Transport.sendNameLog`. The feature must validate it. */
   onFrame?(from: MemberId, frame: Uint8Array): void;
+  /** The reducer sends this message. */
+  sent?(to: MemberId, message: Message): void;
+  /** This message has arrived for the reducer. */
+  received?(from: MemberId, message: Message): void;
   /** Answers another member's question. Returns undefined if the question is not for this feature. */
   answer?(question: Uint8Array, from: MemberId): Uint8Array | undefined;
 
@@ -125,6 +132,10 @@ export interface BlockUser {
   pools(): readonly Pool[];
   /** True if the allocators have stopped, because no quorum has confirmed the blocks for too long. */
   hasExpired(): boolean;
+  /** The kind that the member reports to others. */
+  readonly kind: MemberKind;
+  /** True if a program in this process waits for the blocks. The member then dials and announces sooner, and reports its status later. */
+  readonly isAwaited?: boolean;
   /** Looks for addresses that are live without an allocation. The member waits for it before it listens, grants space or leaves. Undefined if there is nothing to scan. */
   scan(mayReuse?: boolean): Promise<void> | undefined;
   /** The blocks that an earlier start left open. */
@@ -133,6 +144,8 @@ export interface BlockUser {
   perform(effect: BlockEffect): void;
   /** Makes the allocators obey the current fences. The member persists nothing unless this succeeds, so that it confirms no fence too early. */
   publishFences(): Result<void>;
+  /** True if this record of the offline blocks needs no sync of its own, because the feature syncs the database before it uses them. */
+  isSyncedLater?(marks: OfflineMarks): boolean;
   /** Makes the allocators obey the current pools. The member reports a change of a pool only afterwards. */
   publishPools(): void;
   /** Counts the free addresses in a pool's open blocks, or in one of them. */
@@ -145,6 +158,7 @@ export interface BlockUser {
 export const noBlockUser: BlockUser = {
   pools: () => [],
   hasExpired: () => false,
+  kind: 'replica',
   scan: () => undefined,
   discover: () => ok([]),
   perform: () => undefined,

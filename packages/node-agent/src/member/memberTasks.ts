@@ -10,7 +10,6 @@ import { watchClonesAndCopies } from './tasks/copies.ts';
 import { createDrainTask } from './tasks/draining.ts';
 import { runEffects } from './tasks/effects.ts';
 import { watchIsolation, watchUnreachable } from './tasks/forgetAfter.ts';
-import { releaseFormerMemberPins } from './tasks/formerPins.ts';
 import { watchMixedKinds } from './tasks/mixedKinds.ts';
 import { answerRequests, resendKeys } from './tasks/peerMessages.ts';
 import { reserveDiskSpace } from './tasks/reserveDiskSpace.ts';
@@ -54,7 +53,6 @@ export function startTasks(parts: Parts, startReducer: () => void): () => void {
     tasks.duplicates,
     watchUnreachable(parts),
     watchIsolation(parts),
-    releaseFormerMemberPins(parts),
     resendKeys(parts),
     reserveDiskSpace(parts),
     watchSlowness(parts),

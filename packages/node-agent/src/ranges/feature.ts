@@ -3,12 +3,14 @@ import { ok } from '@hedgerow/core';
 import { type Feature, noBlockUser } from '../member/feature.ts';
 import { rangePools } from '../member/runtime/poolKinds.ts';
 import type { FeatureSpec } from '../member/startMember.ts';
-import { checkStateKind, OwnRanges } from './ownRanges.ts';
+import { OwnRanges } from './ownRanges.ts';
+import { markPeerState } from './stateKind.ts';
+import { withRangeUsage } from './views.ts';
 
 /** The feature of a peer, which publishes `value`, a JSON text. Codes: `state-kind`, `state-damaged`. */
 export function ranges(value: string | undefined): FeatureSpec {
   return {
-    checkState: ({ store }, { stateDir }, hasRun) => checkStateKind(stateDir, true, store, hasRun),
+    checkState: ({ store }, { stateDir }, hasRun) => markPeerState(stateDir, store, hasRun),
     open(parts) {
       const own = OwnRanges.open(parts, value);
       if (!own.ok) return own;
@@ -23,6 +25,9 @@ function rangesFeature(own: OwnRanges): Feature {
     blocks: {
       ...noBlockUser,
       pools: () => rangePools(own.node),
+      kind: 'peer',
+      isAwaited: true,
+      isSyncedLater: (marks) => own.isSyncedLater(marks),
       perform(effect) {
         const { pool, prefix } = effect;
         const type = own.outcomeOf(effect);
@@ -31,6 +36,14 @@ function rangesFeature(own: OwnRanges): Feature {
     },
     close: () => own.notify(),
     disconnected: (peer) => own.transfers.disconnected(peer),
+    sent: (to, message) => own.transfers.sent(to, message),
+    received: (from, message) => own.transfers.received(from, message),
     onIdle: () => own.onIdle(),
+    extendStatus: (status) => ({
+      ...status,
+      pools: status.pools.map((pool) => withRangeUsage(own, pool)),
+      isPeer: true,
+    }),
+    onStatus: () => own.notify(),
   };
 }

@@ -11,6 +11,7 @@ import { type OpenedState, openState, type Store } from '../member/store/index.t
 import type { Transport } from '../member/transport/index.ts';
 import { Allocations } from './allocations.ts';
 import { IncomingTransfers } from './incomingTransfers.ts';
+import { rangesNoteName } from './stateKind.ts';
 
 /** The parts of the agent that ranges need. */
 interface Node {
@@ -23,37 +24,8 @@ interface Node {
   readonly transport: Transport;
 }
 
-/** The note that lists the ranges. It marks the state directory of a peer, and is `null` until that has its first ones. */
-const rangesNoteName = 'ranges';
 const sequenceNoteName = 'ranges sequence';
 const rangesShape = z.array(z.object({ pool: z.string(), prefix: z.string() })).nullable();
-
-/**
- * Lets only `openRanges` open the state directory of a peer, and lets it open no other. Each kind of agent would treat the
- * other's addresses as unused. `hasRun` says whether any agent has started in it. Codes: `state-kind`, `storage-...`.
- */
-export function checkStateKind(
-  stateDir: string,
-  isPeer: boolean,
-  store: Store,
-  hasRun: boolean,
-): Result<void> {
-  const note = store.note(rangesNoteName);
-  if (!note.ok) return note;
-  const isRangesPeer = note.value !== undefined;
-  if (isRangesPeer === isPeer) return ok(undefined);
-  if (isRangesPeer)
-    return refuse(
-      'state-kind',
-      `${stateDir} belongs to a program that uses openRanges, whose ranges this agent would give away. Use another state directory.`,
-    );
-  if (hasRun)
-    return refuse(
-      'state-kind',
-      `${stateDir} belongs to an agent or to openIpam, whose addresses may be in use. Give openRanges its own \`stateDir\`.`,
-    );
-  return store.putNotes({ [rangesNoteName]: 'null' });
-}
 
 /** Connects the list of ranges to the agent's database and reducer. */
 export class OwnRanges extends RangeKeeper {

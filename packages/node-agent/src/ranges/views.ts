@@ -74,7 +74,9 @@ export function allocatableIn(pool: Pool, blocks: readonly { readonly prefix: st
 const capped = (count: bigint): number => Math.min(Number(count), Number.MAX_SAFE_INTEGER);
 
 /** Adds the usage of a peer's ranges to the status of a pool. The reducer does not count it. */
-export function withRangeUsage(ranges: OwnRanges, pool: Pool, status: PoolStatus): PoolStatus {
+export function withRangeUsage(ranges: OwnRanges, status: PoolStatus): PoolStatus {
+  const pool = ranges.node.env.replica.pools.current.get(status.name);
+  if (pool === undefined) return status;
   const byRange = Map.groupBy(ranges.allocations.list(), ({ range }) => range);
   let free = 0n;
   const holdings = status.holdings.map((holding) => {

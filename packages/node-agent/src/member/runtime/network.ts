@@ -92,8 +92,8 @@ export async function openTransport(
 }
 
 function dispatchMessage(parts: Parts, from: MemberId, message: Message): void {
-  const { ranges, shell } = parts;
-  ranges?.transfers.received(from, message);
+  const { features, shell } = parts;
+  for (const feature of features) feature.received?.(from, message);
   const input = { type: 'message', from, message } as const;
   const dispatch = (): void => {
     // Count free addresses now. The last count may be a second old, and miss a container that has just stopped.
@@ -168,8 +168,8 @@ export function updateTransportPeers({
   state,
   shell,
   options,
-  ranges,
-}: Pick<Parts, 'env' | 'transport' | 'state' | 'shell' | 'options' | 'ranges'>): void {
+  blocks,
+}: Pick<Parts, 'env' | 'transport' | 'state' | 'shell' | 'options' | 'blocks'>): void {
   const { members, registers, admissions } = env.replica;
   const membersToConnect = shell.state.stayConnectedTo?.keys() ?? members.keys();
   const others = [...membersToConnect].flatMap((member) => {
@@ -183,9 +183,9 @@ export function updateTransportPeers({
   const departedMembers = configuredAddresses
     .flatMap((address) => memberInMultiaddr(address) ?? [])
     .filter((member) => registers.isGone(member));
-  // A program waits for a peer that has just started or joined, and the others do not know that they could dial it.
+  // The others do not know that they could dial a member that has just started or joined.
   const dialsFirst =
-    ranges !== undefined && !isLargeCluster(shell.state) && transport.connected().length < 2;
+    blocks.isAwaited === true && !isLargeCluster(shell.state) && transport.connected().length < 2;
   transport.setPeers(
     others.filter((each) => !isDeparted(each)).map(({ member, dial }) => ({ member, dial })),
     new Set([...others.filter(isDeparted).map(({ member }) => member), ...departedMembers]),

@@ -71,6 +71,7 @@ function node(
     pools: [{ name: 'default' }],
     sharedNames: { leave: () => {} },
     durable: { load: () => ({ ok: true }) },
+    blocks: {},
   } as unknown as Parts;
   return { parts, told, peers, cutOff, toldOut, notes };
 }

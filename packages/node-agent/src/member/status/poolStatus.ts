@@ -11,15 +11,13 @@ import {
 import { durableAddressCount } from '@hedgerow/core/internal/estate';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { PoolStatus } from '../../contract/status.ts';
-import { withRangeUsage } from '../../ranges/views.ts';
 import { cappedCount } from '../../support/text.ts';
 import { isBlockClosed, type PoolSources, unavailableOnNode } from '../addresses/localPools.ts';
-import type { Parts } from '../runtime/parts.ts';
 import { reportedSize } from './mapReport.ts';
 import { isTooSmallForOffline, releasePinsCommand } from './offline.ts';
 
 /** This node's part of a pool. */
-export function poolStatus(sources: PoolSources & Pick<Parts, 'ranges'>, pool: Pool): PoolStatus {
+export function poolStatus(sources: PoolSources, pool: Pool): PoolStatus {
   const { shell, env } = sources;
   const { name, prefix, blockLength } = pool;
   const { blocks } = shell.state;
@@ -62,7 +60,7 @@ export function poolStatus(sources: PoolSources & Pick<Parts, 'ranges'>, pool: P
     ...estate,
     holdings: estate.holdings.filter((each) => each.pool === name),
   });
-  const status: PoolStatus = {
+  return {
     ...{ name, prefix, blockLength, holdings, free: { committed, reserve } },
     ...(durable > 0 && { durableAddresses: durable }),
     ...(isTooSmallForOffline(shell.state, pool) && { isTooSmallForOffline: true }),
@@ -71,5 +69,4 @@ export function poolStatus(sources: PoolSources & Pick<Parts, 'ranges'>, pool: P
     ...(holdDownCommands.length > 0 && { holdDownCommands }),
     ...(isHoldDownExtended(shell.state, name) ? { holdDownExtended: true } : {}),
   };
-  return sources.ranges ? withRangeUsage(sources.ranges, pool, status) : status;
 }

@@ -129,7 +129,6 @@ export function statusOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>
     ),
     alarms: collectAlarms(parts, dials),
     ...noticeFields(parts, onlyPeers === undefined, waitingEntries),
-    ...(parts.ranges && { isPeer: true }),
     ...migrationsInForce(parts),
     ...offlineStatus(parts),
     ...pinStatus(parts),

@@ -88,7 +88,7 @@ function storagePorts(parts: Dependencies, failedVotes: FailedVotes): StoragePor
       storeOfflineBlocks(
         state.store,
         marks,
-        parts.ranges?.isSyncedLater(marks) ? 'boot' : undefined,
+        parts.blocks.isSyncedLater?.(marks) ? 'boot' : undefined,
       ),
     persistCheckpoint: (bytes, update) => {
       deferredStore.flush();
@@ -122,7 +122,7 @@ function createShellPorts(
   return {
     ...storagePorts(parts, failedVotes),
     send: (to, message) => {
-      parts.ranges?.transfers.sent(to, message);
+      for (const feature of parts.features) feature.sent?.(to, message);
       transport.send(to, message);
     },
     gossip: ({ update, since, isSent }) => {
@@ -148,8 +148,8 @@ function createShellPorts(
       // and compaction would lose it.
       if (isPruningDue) pruneAfterCheckpoint(parts);
       isPruningDue = false;
-      // No plugin reads the status of a peer, and `onIdle` wakes its program.
-      if (isRoutine || parts.ranges) statusPublisher.publishLater();
+      // A program that waits in this process needs no status, because `onIdle` wakes it.
+      if (isRoutine || parts.blocks.isAwaited) statusPublisher.publishLater();
       else statusPublisher.publishSoon();
       tasks.durable.check();
       tasks.copies.check();

@@ -37,7 +37,6 @@ export function createStatusPublisher(parts: Parts): Tasks['statusPublisher'] {
     const changedMembers = takeChangedMembers();
     const status = statusOf(parts, changedMembers);
     parts.host?.runDirectory.setReadiness(readinessOf(parts, status));
-    parts.ranges?.notify();
     for (const feature of parts.features) feature.onStatus?.(status);
     emit(status);
     const waiting = withKnownHosts(status.waiting, parts.env.replica.members);
