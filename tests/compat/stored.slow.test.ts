@@ -30,7 +30,6 @@ import { openReplicaNotes } from '../../packages/node-agent/src/library/replicas
 import {
   loadAuthorityKey,
   signerOf,
-  tunnelKeyOf,
   verify,
 } from '../../packages/node-agent/src/member/identity/keys/index.ts';
 import { VerifiedVoteCache } from '../../packages/node-agent/src/member/runtime/checkedVotes.ts';
@@ -45,6 +44,7 @@ import { databasePath, openState } from '../../packages/node-agent/src/member/st
 import { createTablesSql } from '../../packages/node-agent/src/member/store/schema.ts';
 import { directProtocolVersions } from '../../packages/node-agent/src/member/transport/directVersions.ts';
 import { readBridgeRestrictions } from '../../packages/node-agent/src/network/index.ts';
+import { tunnelKeyOf } from '../../packages/node-agent/src/network/tunnel/tunnelKey.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';

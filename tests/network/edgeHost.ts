@@ -4,6 +4,8 @@ import {
   hasSubnet,
   hostBridges,
   interfaceAddresses,
+} from '../../packages/node-agent/src/containers/networks/networks.ts';
+import {
   type KernelAccess,
   type KernelInputs,
   realKernel,

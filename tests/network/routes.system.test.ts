@@ -6,10 +6,10 @@ import {
   realKernel,
 } from '../../packages/node-agent/src/network/kernel/access.ts';
 import type { RouteProblem } from '../../packages/node-agent/src/network/kernel/repair.ts';
-import { runIp } from '../../packages/node-agent/src/network/kernel/runIp.ts';
 import type { DesiredRoutes } from '../../packages/node-agent/src/network/routes/desired.ts';
-import { routeProtocol } from '../../packages/node-agent/src/network/routes/kernel.ts';
 import { planRoutes } from '../../packages/node-agent/src/network/routes/routes.ts';
+import { routeProtocol } from '../../packages/node-agent/src/support/routeTable.ts';
+import { runIp } from '../../packages/node-agent/src/support/runIp.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { createLan, type Host, ip } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';

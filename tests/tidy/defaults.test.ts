@@ -154,7 +154,7 @@ const phrases: readonly (readonly [string, Value])[] = [
   ['kernel table #', 'contract/routing.ts defaultExportTable'],
   ['blackholes are in table #', 'network/routes/blackholes.ts blackholeTable'],
   ['durable addresses \\| #', 'estate/durable.ts maxDurableAddresses'],
-  ['proto #', 'network/routes/kernel.ts routeProtocol'],
+  ['proto #', 'support/routeTable.ts routeProtocol'],
   ['datagrams? to port #', 'containers/lan/kernel.ts discardPort'],
   ['limited to #(?= prefixes per pool)', 'runtime/poolFiles.ts maxForeignMachines'],
   ['tries its guardians for #', 'supply/offlineUse.ts offlineDelayMs'],

@@ -117,7 +117,9 @@ export async function hostWarnings(
 ): Promise<readonly string[]> {
   const pools = all.filter((pool) => !pool.durable);
   if (pools.length === 0) return [];
-  const { hostRoutes, readLocalNetwork, overlapWarnings } = await import('../network/index.ts');
+  const { hostRoutes } = await import('../containers/networks/networks.ts');
+  const { readLocalNetwork } = await import('../containers/networks/localNetwork.ts');
+  const { overlapWarnings } = await import('../containers/networks/overlaps.ts');
   try {
     const migrating = areMigrating ? pools.map(({ name }) => name) : [];
     const [localNetwork, routes] = [await readLocalNetwork(), await hostRoutes()];

@@ -9,16 +9,12 @@ import type { Parts } from '../member/runtime/parts.ts';
 import { rangePools } from '../member/runtime/poolKinds.ts';
 import type { Shell } from '../member/runtime/shell.ts';
 import { openRoutes } from '../network/agent/routing.ts';
-import {
-  AgentEnabledForwarding,
-  areSameNetworks,
-  type HostNetwork,
-  readMasqueradedPools,
-  routeModeOf,
-} from '../network/index.ts';
+import { AgentEnabledForwarding, readMasqueradedPools, routeModeOf } from '../network/index.ts';
 import { reportBug } from '../support/bugs.ts';
 import { openFindings } from './findings.ts';
 import { effectiveCooldownMs } from './locations.ts';
+import type { HostNetwork } from './networks/networks.ts';
+import { areSameNetworks } from './networks/networks.ts';
 import { createPoolFiles, publicationsOf } from './poolFiles.ts';
 import { createRunDirectory, nodeFiles, type RunDirectory } from './rundir/index.ts';
 import type { WatchedHost, Watchers } from './watchers.ts';

@@ -11,13 +11,13 @@ import type { Log } from '../contract/log.ts';
 import type { ForeignStatus } from '../contract/status.ts';
 import { isInMigration } from '../member/addresses/unavailable.ts';
 import type { OpenedState } from '../member/store/index.ts';
+import { formatMachines, type Machine, parseMachines } from './lan/index.ts';
+import type { LocalNetwork } from './networks/localNetwork.ts';
 import {
-  type LocalNetwork,
   readLocalNetwork,
   tunnelDeviceName,
   withCurrentAddresses,
-} from '../network/index.ts';
-import { formatMachines, type Machine, parseMachines } from './lan/index.ts';
+} from './networks/localNetwork.ts';
 
 const heldAddressesNoteName = 'held-addresses';
 

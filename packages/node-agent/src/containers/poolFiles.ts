@@ -22,9 +22,9 @@ import {
 } from '../member/addresses/localPools.ts';
 import { prefixesWithCause, type UnavailablePrefix } from '../member/addresses/unavailable.ts';
 import { isAllocatable } from '../member/machine/poolAddresses.ts';
-import type { LocalNetwork } from '../network/index.ts';
 import { hostPrefix } from '../support/addresses.ts';
 import type { Host, PoolFiles } from './host.ts';
+import type { LocalNetwork } from './networks/localNetwork.ts';
 
 /** The most prefixes of hosts, routers and foreign machines in one file. Plugins parse them at each ADD. */
 const maxForeignMachines = 512;

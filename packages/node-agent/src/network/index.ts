@@ -13,7 +13,6 @@ export { type ScriptState, scriptFile, scriptState } from './firewall/upScript.t
 export { type KernelAccess, realKernel } from './kernel/access.ts';
 export { nftArguments } from './kernel/nftables.ts';
 export type { RouteProblem } from './kernel/repair.ts';
-export { runIp } from './kernel/runIp.ts';
 export { tableFromSections } from './kernel/sections.ts';
 export { KernelLoop } from './loop.ts';
 export { defaultUpMode, routeModeOf } from './modes/all.ts';
@@ -33,35 +32,9 @@ export {
   type Outcome,
   repairedParts,
 } from './reconcile.ts';
-export { bridgeName, withDriverBridges } from './routes/bridges.ts';
-export { filterRoutable, isPodBridge, routeProblems } from './routes/desired.ts';
-export { poolRouteTable, type Route } from './routes/kernel.ts';
-export {
-  type LocalNetwork,
-  readLocalNetwork,
-  withCurrentAddresses,
-} from './routes/localNetwork.ts';
-export {
-  areSameNetworks,
-  defaultHops,
-  type HostNetwork,
-  hasOwnRoutes,
-  hasSubnet,
-  hostBridges,
-  hostRoutes,
-  interfaceAddresses,
-  isPtpGateway,
-} from './routes/networks.ts';
+export { filterRoutable, routeProblems } from './routes/desired.ts';
 export { createNextHopTracker } from './routes/nextHop.ts';
-export { orphanedRouteWarnings } from './routes/orphanedRoutes.ts';
-export {
-  foreignNetworks,
-  matchesOwnership,
-  overlapWarnings,
-  withCalicoRoutes,
-} from './routes/overlaps.ts';
-export { createPresenceSockets } from './routes/presence.ts';
 export { isInFirstMigration } from './routes/takeover.ts';
 export type { KernelInputs, KernelState } from './state.ts';
-export { tunnelDeviceName, tunnelRouteBuilder } from './tunnel/device.ts';
+export { tunnelRouteBuilder } from './tunnel/device.ts';
 export { missingFilterProblems } from './tunnel/missingFilter.ts';

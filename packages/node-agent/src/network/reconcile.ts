@@ -2,6 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import type { Pool } from '@hedgerow/core/internal/pool';
+import { tunnelDeviceName } from '../containers/networks/localNetwork.ts';
 import { emptyState } from './desiredState.ts';
 import { planFirewalld } from './firewall/firewalld/plan.ts';
 import { planFirewall } from './firewall/iptables/plan.ts';
@@ -17,7 +18,7 @@ import { planRoutes } from './routes/routes.ts';
 import type { KernelState } from './state.ts';
 import { wireguardDeviceName } from './tunnel/carrier.ts';
 import { planExposedDevicesDown } from './tunnel/closing.ts';
-import { planDevice, planPeerEntries, tunnelDeviceName } from './tunnel/device.ts';
+import { planDevice, planPeerEntries } from './tunnel/device.ts';
 import {
   closedTunnelState,
   type FilterOutcome,

@@ -2,8 +2,8 @@
 import { must } from '@hedgerow/core';
 import type { Ownership } from '@hedgerow/core/internal/ownership';
 import { type Pool, parsePoolSpec } from '@hedgerow/core/internal/pool';
+import type { IpOutput, RunIp } from '../support/runIp.ts';
 import { type KernelAccess, notInstalledStatus } from './kernel/access.ts';
-import type { IpOutput, RunIp } from './kernel/runIp.ts';
 import type { KernelInputs } from './state.ts';
 
 interface Link {

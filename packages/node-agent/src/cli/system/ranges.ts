@@ -10,7 +10,7 @@ import {
   parseAddress,
   prefixOf,
 } from '@hedgerow/core/address';
-import { parseJsonRows } from '../../network/kernel/runIp.ts';
+import { parseJsonRows } from '../../support/runIp.ts';
 import type { Host } from './host.ts';
 
 /** A range that something other than Hedgerow uses. */

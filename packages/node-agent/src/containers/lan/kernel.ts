@@ -1,8 +1,9 @@
 /** Reads the neighbour table, and makes the kernel resolve addresses. The kernel sends the ARP and NDP packets, so no raw socket is needed. */
+
 import { createSocket } from 'node:dgram';
 import { readFileSync } from 'node:fs';
 import { type Address, formatAddress, parseAddress } from '@hedgerow/core/address';
-import { runIp } from '../../network/index.ts';
+import { runIp } from '../../support/runIp.ts';
 
 /** An address on one interface of this host. */
 export interface NeighbourTarget {

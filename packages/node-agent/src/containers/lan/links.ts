@@ -1,7 +1,10 @@
 /** Finds the parts of pools that lie on a network shared with other machines, and detects ARP proxies there. */
+
 import { contains, overlaps, type Prefix, prefixOf, sizeOf } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/internal/pool';
-import { type HostNetwork, isPodBridge, type LocalNetwork } from '../../network/index.ts';
+import { isPodBridge } from '../networks/containerBridges.ts';
+import type { LocalNetwork } from '../networks/localNetwork.ts';
+import type { HostNetwork } from '../networks/networks.ts';
 import { keyOf, type NeighbourEntry, type NeighbourTarget, targetOf } from './kernel.ts';
 
 /** The part of a pool that one interface of this host reaches directly. */

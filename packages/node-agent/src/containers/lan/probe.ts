@@ -4,10 +4,11 @@
  *
  * Guarantee: a datagram is sent only if the kernel routes it the expected way, and its TTL ends that way.
  */
+
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { runIp } from '../../network/index.ts';
+import { runIp } from '../../support/runIp.ts';
 import { discardPort, hostNeighbourTable, keyOf, type NeighbourTarget } from './kernel.ts';
 import { findArpProxies, findLink, type PoolLink } from './links.ts';
 import { maxProbes } from './survey.ts';

@@ -4,11 +4,11 @@ import { formatAddress } from '@hedgerow/core/address';
 import { previousAddressPath } from '@hedgerow/core/internal/claims';
 import type { Task } from '../../member/runtime/tasks.ts';
 import { intervalTask, skipIfRunning } from '../../member/tasks/schedule.ts';
-import { announceMac } from '../../network/routes/announceMac.ts';
 import { detach } from '../../support/bugs.ts';
 import { runAllSteps, runInTurns, type Steps } from '../../support/turns.ts';
 import type { Host } from '../host.ts';
 import { runLocation } from '../locations.ts';
+import { announceMac } from '../networks/announceMac.ts';
 import {
   blocksByClaimedAddress,
   claimsFingerprint,

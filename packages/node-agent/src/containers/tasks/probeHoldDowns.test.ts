@@ -19,7 +19,7 @@ vi.mock('../lan/probe.ts', () => ({
       )
       .map(({ text }) => text),
 }));
-vi.mock('../../network/routes/networks.ts', async (original) => ({
+vi.mock('../networks/networks.ts', async (original) => ({
   ...(await original<object>()),
   interfaceAddresses: async () => [
     { device: 'lo', prefix: prefixOf('10.0.0.0/14'), address: prefixOf('10.0.0.2/32') },

@@ -34,13 +34,8 @@ import { withHostsExcluded } from '../../member/addresses/localPools.ts';
 import { isExcluded } from '../../member/machine/poolAddresses.ts';
 import type { Task } from '../../member/runtime/tasks.ts';
 import { intervalTask } from '../../member/tasks/schedule.ts';
-import type { Route } from '../../network/index.ts';
-import {
-  filterRoutable,
-  type LocalNetwork,
-  readLocalNetwork,
-  routeModeOf,
-} from '../../network/index.ts';
+import { filterRoutable, routeModeOf } from '../../network/index.ts';
+import type { Route } from '../../support/routeTable.ts';
 import type { Host } from '../host.ts';
 import {
   filterCorrectlyRouted,
@@ -50,6 +45,8 @@ import {
   sharedLinks,
   targetOf,
 } from '../lan/index.ts';
+import type { LocalNetwork } from '../networks/localNetwork.ts';
+import { readLocalNetwork } from '../networks/localNetwork.ts';
 import { addressesToProbe, batchesOf, batchSize } from './probeTargets.ts';
 
 type Dependencies = Pick<

@@ -10,21 +10,21 @@ import { recordCheckFailure } from '../../member/runtime/taskReports.ts';
 import type { Task } from '../../member/runtime/tasks.ts';
 import { lostStateWarnings, vmWarnings } from '../../member/status/warnings.ts';
 import { intervalTask } from '../../member/tasks/schedule.ts';
-import {
-  createPresenceSockets,
-  foreignNetworks,
-  hostRoutes,
-  matchesOwnership,
-  orphanedRouteWarnings,
-  overlapWarnings,
-  readLocalNetwork,
-  routeModeOf,
-  withCalicoRoutes,
-  withDriverBridges,
-} from '../../network/index.ts';
+import { routeModeOf } from '../../network/index.ts';
 import { detach } from '../../support/bugs.ts';
 import type { Host } from '../host.ts';
 import type { ClaimWithNetns } from '../leaks/claimList.ts';
+import { withDriverBridges } from '../networks/bridges.ts';
+import { readLocalNetwork } from '../networks/localNetwork.ts';
+import { hostRoutes } from '../networks/networks.ts';
+import { orphanedRouteWarnings } from '../networks/orphanedRoutes.ts';
+import {
+  foreignNetworks,
+  matchesOwnership,
+  overlapWarnings,
+  withCalicoRoutes,
+} from '../networks/overlaps.ts';
+import { createPresenceSockets } from '../networks/presence.ts';
 import { createOpenBlockCheck } from '../rundir/index.ts';
 import { hostConflictAlarms } from '../status/duplicates.ts';
 

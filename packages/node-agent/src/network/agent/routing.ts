@@ -10,27 +10,30 @@ import { seemsAlive } from '@hedgerow/core/internal/cluster';
 import { encryptionLevel, levelOfPool } from '@hedgerow/core/internal/membership';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Host } from '../../containers/host.ts';
-import { defaultTunnelPort } from '../../contract/routing.ts';
-import { tunnelKeyOf } from '../../member/identity/keys/index.ts';
-import { hostAddresses } from '../../member/machine/host.ts';
-import { outerInterfaces } from '../../member/machine/interfaces.ts';
-import type { StoredNode } from '../../member/runtime/parts.ts';
-import type { Transport } from '../../member/transport/index.ts';
-import { familyOf } from '../../support/addresses.ts';
+import { withDriverBridges } from '../../containers/networks/bridges.ts';
+import type { HostNetwork } from '../../containers/networks/networks.ts';
 import {
-  type AgentEnabledForwarding,
-  applyState,
-  awaitingDockerMessage,
-  type BridgeRestriction,
   defaultHops,
-  desiredState,
-  emptyState,
-  type HostNetwork,
   hasSubnet,
   hostBridges,
   hostRoutes,
   interfaceAddresses,
   isPtpGateway,
+} from '../../containers/networks/networks.ts';
+import { defaultTunnelPort } from '../../contract/routing.ts';
+import { hostAddresses } from '../../member/machine/host.ts';
+import { outerInterfaces } from '../../member/machine/interfaces.ts';
+import type { StoredNode } from '../../member/runtime/parts.ts';
+import type { Transport } from '../../member/transport/index.ts';
+import { familyOf } from '../../support/addresses.ts';
+import type { Route } from '../../support/routeTable.ts';
+import {
+  type AgentEnabledForwarding,
+  applyState,
+  awaitingDockerMessage,
+  type BridgeRestriction,
+  desiredState,
+  emptyState,
   type KernelInputs,
   KernelLoop,
   type KernelPartName,
@@ -39,7 +42,6 @@ import {
   type Outcome,
   publishEnforcedRestrictions,
   publishState,
-  type Route,
   type RouteProblem,
   readBridgeRestrictions,
   readEnforcedRestrictions,
@@ -51,9 +53,9 @@ import {
   scriptState,
   unmanagedState,
   watchBridgeRestrictions,
-  withDriverBridges,
 } from '../index.ts';
 import { watchKernelEvents } from '../kernel/kernelEvents.ts';
+import { tunnelKeyOf } from '../tunnel/tunnelKey.ts';
 import { clusterKernelInputs } from './kernelInputs.ts';
 import { TunnelTracker } from './runningTunnel.ts';
 import { releaseTunnelAddresses, tunnelAddresses, usedBeforeRemoval } from './tunnelAddresses.ts';

@@ -1,15 +1,11 @@
 /** Tracks the tunnel's state as of the agent's last update of the kernel, for status reports and probes. */
 
+import { tunnelDeviceName } from '../../containers/networks/localNetwork.ts';
 import { defaultTunnelPort } from '../../contract/routing.ts';
 import type { TunnelStatus } from '../../contract/status.ts';
 import type { StoredNode } from '../../member/runtime/parts.ts';
-import {
-  type KernelState,
-  type Outcome,
-  type Route,
-  tunnelDeviceName,
-  tunnelRouteBuilder,
-} from '../index.ts';
+import type { Route } from '../../support/routeTable.ts';
+import { type KernelState, type Outcome, tunnelRouteBuilder } from '../index.ts';
 import { announcedEndpoints } from '../tunnel/endpoint.ts';
 import type { Tunnel } from './types.ts';
 import type { Underlay } from './underlay.ts';

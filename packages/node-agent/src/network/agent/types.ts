@@ -1,6 +1,6 @@
 /** What a running agent offers of its routes and its tunnel. */
 import type { TunnelStatus } from '../../contract/status.ts';
-import type { Route } from '../routes/kernel.ts';
+import type { Route } from '../../support/routeTable.ts';
 import type { announcedEndpoints } from '../tunnel/endpoint.ts';
 
 /** The loop that keeps routes, the tunnel and firewall rules in the kernel. */

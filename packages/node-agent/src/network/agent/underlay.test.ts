@@ -1,13 +1,8 @@
 import { ok } from '@hedgerow/core';
 import { beforeEach, describe, expect, test } from 'vitest';
+import { hasSubnet, interfaceAddresses } from '../../containers/networks/networks.ts';
 import { silentLog } from '../../contract/log.ts';
-import {
-  applyState,
-  desiredState,
-  hasSubnet,
-  interfaceAddresses,
-  type KernelInputs,
-} from '../index.ts';
+import { applyState, desiredState, type KernelInputs } from '../index.ts';
 import { FakeKernel, testInputs } from '../testKernel.ts';
 import { Underlay } from './underlay.ts';
 

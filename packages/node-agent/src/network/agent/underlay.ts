@@ -5,17 +5,12 @@
 
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import * as z from 'zod';
+import type { HostNetwork } from '../../containers/networks/networks.ts';
 import type { TunnelStatus } from '../../contract/status.ts';
 import type { StoredNode } from '../../member/runtime/parts.ts';
 import { ownAddresses, type Transport } from '../../member/transport/index.ts';
 import { familyOf } from '../../support/addresses.ts';
-import {
-  createNextHopTracker,
-  type HostNetwork,
-  type KernelInputs,
-  realKernel,
-  routeModeOf,
-} from '../index.ts';
+import { createNextHopTracker, type KernelInputs, realKernel, routeModeOf } from '../index.ts';
 import type { KernelAccess } from '../kernel/access.ts';
 import type { NextHopTracker } from '../routes/nextHop.ts';
 import { endpointsInKernel } from '../tunnel/device.ts';

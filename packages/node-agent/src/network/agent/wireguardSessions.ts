@@ -1,8 +1,10 @@
 /** Observes WireGuard's sessions with other hosts, and restarts those that WireGuard would not restart by itself. */
+
 import { createSocket } from 'node:dgram';
 import type { NodeState } from '@hedgerow/core/internal/cluster';
 import { isClone, isUnconfirmedCopy } from '@hedgerow/core/internal/cluster';
-import { type KernelAccess, type KernelInputs, tunnelDeviceName } from '../index.ts';
+import { tunnelDeviceName } from '../../containers/networks/localNetwork.ts';
+import type { KernelAccess, KernelInputs } from '../index.ts';
 import { innerVxlanPort, linkLocalOf, wireguardDeviceName } from '../tunnel/carrier.ts';
 import { macOf } from '../tunnel/device.ts';
 import { type ListedPeer, readWireguard, type WireguardPeer } from '../tunnel/wireguardPeers.ts';

@@ -2,13 +2,14 @@
  * Warns before a new pool cuts this host off from a network behind its default route. Hosts drop their traffic to the
  * addresses of a routed pool that no container has.
  */
+
 import { readFileSync } from 'node:fs';
 import { type Address, contains, formatAddress, prefixOf } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { findRemoteMachines } from '../../containers/lan/index.ts';
+import { hasOwnRoutes } from '../../containers/networks/networks.ts';
 import { validAddresses } from '../../support/addresses.ts';
 import { formatList } from '../../support/text.ts';
-import { hasOwnRoutes } from '../index.ts';
 
 const maxListedMachines = 3;
 

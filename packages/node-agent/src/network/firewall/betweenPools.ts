@@ -4,14 +4,15 @@
  *
  * The sending and the receiving host both apply the rules, so a host that has not learned of a change cannot undo it.
  */
+
 import { overlaps, prefixOf } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/internal/pool';
+import { bridgeName, userBridges } from '../../containers/networks/bridges.ts';
+import { tunnelDeviceName } from '../../containers/networks/localNetwork.ts';
 import { familyOf } from '../../support/addresses.ts';
 import type { NftChain, NftTable } from '../kernel/nftables.ts';
 import { joinSections, noRules, type RuleSection, tableFromSections } from '../kernel/sections.ts';
-import { bridgeName, userBridges } from '../routes/bridges.ts';
 import type { KernelInputs, KernelState } from '../state.ts';
-import { tunnelDeviceName } from '../tunnel/device.ts';
 import type { BridgeRestriction } from './closedBridges.ts';
 import { type OpenPools, openPoolsOf } from './openPools.ts';
 import { addressMatches, deviceMatches } from './poolFilter.ts';

@@ -1,10 +1,11 @@
 /** The rules of an encrypted tunnel: they admit it through the host's firewall, and keep other pool traffic off the uplink. Pure. */
+
 import { covers, formatPrefix, prefixOf, subtract } from '@hedgerow/core/address';
+import { tunnelDeviceName } from '../../containers/networks/localNetwork.ts';
 import { joinSections, type RuleSection } from '../kernel/sections.ts';
 import { blackholeTable } from '../routes/blackholes.ts';
 import type { KernelInputs, KernelState } from '../state.ts';
 import { innerVxlanPort, wireguardArrivalAddress, wireguardDeviceName } from '../tunnel/carrier.ts';
-import { tunnelDeviceName } from '../tunnel/device.ts';
 import type { FirewallRule } from './iptables/chains.ts';
 import { containerOnlyPrefixes, uplinksOf } from './isolation.ts';
 import { uplinkLeakDropRules } from './poolFilter.ts';

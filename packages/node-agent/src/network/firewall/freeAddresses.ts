@@ -6,11 +6,12 @@
  * is free if it has no route, or has failed to answer ARP or NDP on a bridge. A connection on which this host has seen a reply is
  * never reset. Nor is a SYN, because health checks count a refusal as an answer.
  */
+
 import { bitsOf, formatPrefix, mergePrefixes, prefixOf, subtract } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/internal/pool';
+import { isPodBridge } from '../../containers/networks/containerBridges.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { joinSections, noRules, type RuleSection } from '../kernel/sections.ts';
-import { isPodBridge } from '../routes/desired.ts';
 import type { KernelInputs, KernelState } from '../state.ts';
 import { containerOnlyPrefixes, uplinksOf } from './isolation.ts';
 import { addressMatches } from './poolFilter.ts';

@@ -2,6 +2,7 @@
  * Keeps other networks out of the routed pools, and the pools' traffic off the uplink. Pure. Nothing here depends on ownership, so the
  * first round after a start writes all of it, and it stays correct while the agent is down.
  */
+
 import {
   contains,
   formatAddress,
@@ -14,11 +15,11 @@ import {
   subtract,
 } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/internal/pool';
+import { bridgeName, userBridges } from '../../containers/networks/bridges.ts';
+import { isContainerBridge, isPodBridge } from '../../containers/networks/containerBridges.ts';
 import { familyOf, validAddresses } from '../../support/addresses.ts';
 import { noRules } from '../kernel/sections.ts';
 import { blackholeTable } from '../routes/blackholes.ts';
-import { bridgeName, userBridges } from '../routes/bridges.ts';
-import { isContainerBridge, isPodBridge } from '../routes/desired.ts';
 import type { KernelInputs, KernelState } from '../state.ts';
 import { tunnelPacketMatch } from '../tunnel/filter.ts';
 import type { FirewallRule } from './iptables/chains.ts';

@@ -3,9 +3,9 @@
  * rest. If both families used the target MASQUERADE, `nft list ruleset` would print the second in a form that nft cannot
  * load. The decision stays in ip6tables, so that the user's rules there can exempt traffic.
  */
+import { tunnelDeviceName } from '../../containers/networks/localNetwork.ts';
 import { familyOf } from '../../support/addresses.ts';
 import type { NftTable } from '../kernel/nftables.ts';
-import { tunnelDeviceName } from '../tunnel/device.ts';
 
 /** The standard plugin portmap uses this bit with the same meaning. */
 const masqueradeMark = '0x2000';

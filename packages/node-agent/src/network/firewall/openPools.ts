@@ -2,11 +2,12 @@
  * Finds the pools whose containers may use each other's source addresses. A container on two networks answers from the
  * address that was called, by whichever interface its routes choose. Pure.
  */
+
 import { contains, overlaps, prefixOf } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/internal/pool';
+import { isPodBridge } from '../../containers/networks/containerBridges.ts';
+import type { HostNetwork } from '../../containers/networks/networks.ts';
 import { familyOf } from '../../support/addresses.ts';
-import { isPodBridge } from '../routes/desired.ts';
-import type { HostNetwork } from '../routes/networks.ts';
 import type { KernelInputs } from '../state.ts';
 
 /** The routed pools that are not isolated, and have no closed Docker network on this host. */

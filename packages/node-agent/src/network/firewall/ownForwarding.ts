@@ -2,15 +2,16 @@
  * Remembers the address families in which the agent has turned on forwarding. The kernel does not show who did, so a
  * file in the run directory does, until the next boot. Forwarding that the agent finds on belongs to the user or Docker.
  */
+
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { contains, prefixOf } from '@hedgerow/core/address';
+import { tunnelDeviceName } from '../../containers/networks/localNetwork.ts';
+import { interfaceAddresses } from '../../containers/networks/networks.ts';
 import { textOrEmpty } from '../../support/files.ts';
 import { forwardingSysctls, readSysctl } from '../forwarding.ts';
 import { type KernelAccess, realKernel } from '../kernel/access.ts';
-import { interfaceAddresses } from '../routes/networks.ts';
 import type { Cluster } from '../state.ts';
-import { tunnelDeviceName } from '../tunnel/device.ts';
 import { defaultBackend } from './iptables/backends.ts';
 
 /** Without systemd, Docker is expected to start within this time after a boot. Seconds. */

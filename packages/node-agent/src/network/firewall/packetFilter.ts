@@ -5,12 +5,13 @@
  * The table has one of two names, depending on its sections. They are those of 0.7.0, which after a downgrade would
  * neither update nor remove a table of another name.
  */
+import { tunnelDeviceName } from '../../containers/networks/localNetwork.ts';
 import type { KernelAccess } from '../kernel/access.ts';
 import { type NftTable, nftArguments, planAtomicTables, planTables } from '../kernel/nftables.ts';
 import type { Repair } from '../kernel/repair.ts';
 import { type RuleSection, tableFromSections } from '../kernel/sections.ts';
 import type { KernelState } from '../state.ts';
-import { deviceExists, tunnelDeviceName } from '../tunnel/device.ts';
+import { deviceExists } from '../tunnel/device.ts';
 
 /** The table could not be written with all its sections. */
 export class IncompleteFilterError extends Error {

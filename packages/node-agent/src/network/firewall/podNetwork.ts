@@ -5,13 +5,14 @@
  * The agent's switch is `ipMasq` in its own copy of the network file, and `install` turns it off in the runtime's copy. The agent's
  * copy must keep that key: 0.7.0 may read it at any time during an upgrade or a rollback.
  */
+
 import { readFileSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { overlaps, parsePrefix, prefixOf } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/internal/pool';
+import { tunnelDeviceName } from '../../containers/networks/localNetwork.ts';
 import { familyOf } from '../../support/addresses.ts';
 import type { KernelInputs, KernelState } from '../state.ts';
-import { tunnelDeviceName } from '../tunnel/device.ts';
 import type { FirewallRule } from './iptables/chains.ts';
 
 interface Plugin {

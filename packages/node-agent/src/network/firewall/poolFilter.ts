@@ -2,11 +2,12 @@
  * Builds the nftables rules that isolate the pools from other networks. No accept rule of Docker or a firewall manager
  * can override their drops, because they are in a separate table.
  */
+
+import { bridgeName } from '../../containers/networks/bridges.ts';
+import { tunnelDeviceName } from '../../containers/networks/localNetwork.ts';
 import { familyOf } from '../../support/addresses.ts';
 import type { NftChain } from '../kernel/nftables.ts';
 import { joinSections, noRules, type RuleSection } from '../kernel/sections.ts';
-import { bridgeName } from '../routes/bridges.ts';
-import { tunnelDeviceName } from '../tunnel/device.ts';
 import type { OpenPools } from './openPools.ts';
 
 interface IsolationInputs {

@@ -2,10 +2,10 @@
  * Keeps a removed host out while the hold-down probe has the tunnel open to it. Only answers to the probe pass. The
  * rules inspect the outer packet, because the sender chooses every inner address. Pure.
  */
+import { tunnelDeviceName } from '../../containers/networks/localNetwork.ts';
 import { validAddresses } from '../../support/addresses.ts';
 import { noRules, type RuleSection } from '../kernel/sections.ts';
 import type { KernelInputs } from '../state.ts';
-import { tunnelDeviceName } from '../tunnel/device.ts';
 import { tunnelPacketMatch } from '../tunnel/filter.ts';
 import { addressMatches } from './poolFilter.ts';
 

@@ -1,8 +1,9 @@
 /** Turns on IP forwarding, and the kernel settings that must come with it. */
+
+import { parseJsonRows } from '../../support/runIp.ts';
 import { forwardingSysctls } from '../forwarding.ts';
 import { type KernelAccess, outputOf } from '../kernel/access.ts';
 import type { Repair } from '../kernel/repair.ts';
-import { parseJsonRows } from '../kernel/runIp.ts';
 import type { KernelState } from '../state.ts';
 
 /**

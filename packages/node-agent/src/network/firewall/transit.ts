@@ -5,6 +5,7 @@
  * from a policy of DROP in that they spare the host's own containers, VMs and VPN clients, for which their programs may
  * write only nftables rules.
  */
+
 import {
   formatAddress,
   formatPrefix,
@@ -13,8 +14,8 @@ import {
   subtract,
 } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/internal/pool';
+import { isContainerBridge } from '../../containers/networks/containerBridges.ts';
 import { familyOf } from '../../support/addresses.ts';
-import { isContainerBridge } from '../routes/desired.ts';
 import type { KernelInputs, KernelState } from '../state.ts';
 import { configuredEndpoints } from '../tunnel/endpoint.ts';
 import type { FirewallRule } from './iptables/chains.ts';

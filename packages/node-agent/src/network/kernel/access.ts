@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { textOrEmpty } from '../../support/files.ts';
 import { runProgram } from '../../support/programs.ts';
-import { type IpOutput, parseJsonRows, type RunIp, readIp, runIp } from './runIp.ts';
+import { type IpOutput, parseJsonRows, type RunIp, readIp, runIp } from '../../support/runIp.ts';
 import { runWg } from './runWg.ts';
 
 /** The programs and files of a host. */

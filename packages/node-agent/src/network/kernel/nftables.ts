@@ -4,9 +4,9 @@
  * agent trusts only a table that it has written itself.
  */
 import { hash } from 'node:crypto';
+import type { IpOutput } from '../../support/runIp.ts';
 import { type KernelAccess, outputOf } from './access.ts';
 import type { Repair } from './repair.ts';
-import type { IpOutput } from './runIp.ts';
 
 /** An nftables table of the family `inet`. If it has no chains, it is removed from the kernel. */
 export interface NftTable {

@@ -3,7 +3,7 @@
  * Ubuntu's AppArmor profile also forbids it to write to them, or to read a key file outside /etc/wireguard. AppArmor does
  * not restrict pipes.
  */
-import type { IpOutput } from './runIp.ts';
+import type { IpOutput } from '../../support/runIp.ts';
 
 type RunProgram = (program: string, args: readonly string[], input: string) => Promise<IpOutput>;
 

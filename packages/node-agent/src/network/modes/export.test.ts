@@ -1,6 +1,6 @@
 import { prefixOf } from '@hedgerow/core/address';
 import { expect, it } from 'vitest';
-import { batchLine, parseRoutes } from '../routes/kernel.ts';
+import { batchLine, parseRoutes } from '../../support/routeTable.ts';
 import { routeChanges } from '../routes/routes.ts';
 import { testInputs } from '../testKernel.ts';
 import { exportMode } from './export.ts';

@@ -2,9 +2,10 @@
 
 import { formatAddress, formatPrefix, mergePrefixes, prefixOf } from '@hedgerow/core/address';
 import { clipToPool } from '@hedgerow/core/internal/fence';
+import { isPodBridge } from '../../containers/networks/containerBridges.ts';
 import { defaultExportTable } from '../../contract/routing.ts';
-import { filterRoutable, isPodBridge } from '../routes/desired.ts';
-import type { Route } from '../routes/kernel.ts';
+import type { Route } from '../../support/routeTable.ts';
+import { filterRoutable } from '../routes/desired.ts';
 import { routableView } from '../routes/takeover.ts';
 import type { KernelInputs } from '../state.ts';
 import type { RouteMode } from './mode.ts';

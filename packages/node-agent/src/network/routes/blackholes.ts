@@ -10,9 +10,9 @@
  * of its route lookups is slower until it reboots.
  */
 import { covers, prefixOf } from '@hedgerow/core/address';
+import { routeProtocol } from '../../support/routeTable.ts';
 import { type KernelAccess, readShowCommandRows } from '../kernel/access.ts';
 import { batchRepair, type Repair } from '../kernel/repair.ts';
-import { routeProtocol } from './kernel.ts';
 
 /** The routing table for blackhole routes to parts of a pool, in all route modes except `export`. */
 export const blackholeTable = 4710;

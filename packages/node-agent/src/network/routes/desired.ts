@@ -17,13 +17,13 @@ import {
   parseAddress,
   prefixOf,
 } from '@hedgerow/core/address';
-import { bookPool, gatewayOf } from '@hedgerow/core/internal/book';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { MemberBody } from '@hedgerow/core/internal/entries';
 import type { OwnershipView } from '@hedgerow/core/internal/ownership';
-import { hasHostRanges, type Pool } from '@hedgerow/core/internal/pool';
-import type { Route } from './kernel.ts';
-import type { HostNetwork } from './networks.ts';
+import type { Pool } from '@hedgerow/core/internal/pool';
+import { isPodBridge } from '../../containers/networks/containerBridges.ts';
+import type { HostNetwork } from '../../containers/networks/networks.ts';
+import type { Route } from '../../support/routeTable.ts';
 
 /** Another member's prefix to which this node cannot make a route, with the reason. */
 interface UnroutablePrefix {
@@ -172,38 +172,4 @@ function isOnLocalNetwork(
   // If the next hop is on the bridge too, the bridge is the network between the hosts, and not only a pod bridge.
   const hop = via === undefined ? undefined : parseAddress(via);
   return hop?.ok === true && contains(network.prefix, hop.value);
-}
-
-/**
- * True for the bridge of a network that uses this pool, as Docker, Podman or the `bridge` plugin makes it. It has the
- * prefix of the whole pool, though only the containers of this host are on it.
- */
-export function isPodBridge(network: HostNetwork, pool: Pool): boolean {
-  const { usesDriver, address, prefix } = network;
-  // In a pool without routes, the driver's subnet may be that of a macvlan network, and the bridge may lead to the LAN.
-  if (usesDriver && pool.routes !== 'none') return covers(prefixOf(pool.prefix), prefix);
-  if (!mayBePodBridge(network)) return false;
-  const gateway = gatewayOf(bookPool(pool));
-  return gateway?.family === address.family && gateway.value === address.value;
-}
-
-/** True for a bridge that has the gateway of one block of a pool with `subnet=block`. */
-function isRangeBridge(network: HostNetwork, pool: Pool): boolean {
-  const { address, prefix } = network;
-  if (!hasHostRanges(pool) || !mayBePodBridge(network) || prefix.length !== pool.blockLength)
-    return false;
-  return (
-    covers(prefixOf(pool.prefix), prefix) &&
-    gatewayOf(bookPool(pool), prefix)?.value === address.value
-  );
-}
-
-/** True for a bridge with containers of the pool, whose subnet is therefore no LAN. */
-export function isContainerBridge(network: HostNetwork, pool: Pool): boolean {
-  return isPodBridge(network, pool) || isRangeBridge(network, pool);
-}
-
-/** True for a bridge, unless Docker has named it. */
-export function mayBePodBridge({ device, isBridge }: HostNetwork): boolean {
-  return isBridge && !/^(docker\d|br-[0-9a-f]{12}$)/.test(device);
 }

@@ -5,8 +5,8 @@
  */
 import { contains, formatAddress, parseAddress } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
+import type { HostNetwork } from '../../containers/networks/networks.ts';
 import { familyOf } from '../../support/addresses.ts';
-import type { HostNetwork } from './networks.ts';
 
 /** What is known of this host and its connections when routes are made. */
 interface HostContext {

@@ -7,10 +7,10 @@ import { warningText } from '@hedgerow/core/internal/diagnostics';
 import type { Ownership } from '@hedgerow/core/internal/ownership';
 import { parsePoolSpec } from '@hedgerow/core/internal/pool';
 import { expect, onTestFinished, test } from 'vitest';
-import { isBridgeOfOpenBlock } from './blockBridge.ts';
+import { isBridgeOfOpenBlock } from '../../containers/networks/blockBridge.ts';
+import type { HostNetwork } from '../../containers/networks/networks.ts';
+import { matchesOwnership, overlapWarnings } from '../../containers/networks/overlaps.ts';
 import { filterRoutable } from './desired.ts';
-import type { HostNetwork } from './networks.ts';
-import { matchesOwnership, overlapWarnings } from './overlaps.ts';
 
 const pools = (...specs: readonly string[]) => specs.map((spec) => must(parsePoolSpec(spec)));
 

@@ -1,5 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { createRouteTable, parseRoutes, type Route, type RouteChange } from './kernel.ts';
+import {
+  createRouteTable,
+  parseRoutes,
+  type Route,
+  type RouteChange,
+} from '../../support/routeTable.ts';
 import { routeChanges } from './routes.ts';
 
 const a: Route = { prefix: '10.0.0.0/24', via: '192.0.2.1' };

@@ -3,9 +3,6 @@
  * that a prefix stays reachable while its route is split.
  */
 import { overlaps, prefixOf } from '@hedgerow/core/address';
-import type { KernelAccess } from '../kernel/access.ts';
-import type { Repair, RouteProblem } from '../kernel/repair.ts';
-import type { DesiredRoutes } from './desired.ts';
 import {
   batchLine,
   createRouteTable,
@@ -13,7 +10,10 @@ import {
   poolRouteTable,
   type Route,
   type RouteChange,
-} from './kernel.ts';
+} from '../../support/routeTable.ts';
+import type { KernelAccess } from '../kernel/access.ts';
+import type { Repair, RouteProblem } from '../kernel/repair.ts';
+import type { DesiredRoutes } from './desired.ts';
 
 /**
  * Plans the repair of Hedgerow's routes into these pools. It deletes no route to a prefix whose owner has not announced

@@ -1,7 +1,7 @@
 /** Removes what stays on a firewalld host after the agent's policy and zone are deleted. */
 
 import type { Host } from '../../cli/system/host.ts';
-import { tunnelDeviceName } from '../index.ts';
+import { tunnelDeviceName } from '../../containers/networks/localNetwork.ts';
 
 /** Removes firewalld's backups of the cluster's policy and zone. */
 export function removeFirewalldLeftovers(host: Host, cluster: string): void {

@@ -1,8 +1,8 @@
 /** Warns of the rules that `down` cannot remove, because the user has saved them in a file. */
 
 import type { Host } from '../../cli/system/host.ts';
+import { tunnelDeviceName } from '../../containers/networks/localNetwork.ts';
 import { rulesetsWithPrefix } from '../doctor/firewall/savedRuleset.ts';
-import { tunnelDeviceName } from '../index.ts';
 
 /** Names each saved ruleset that has this cluster's rules. */
 export function warnOfSavedRules(host: Host, cluster: string): void {

@@ -2,10 +2,11 @@
  * Closes a tunnel that the desired state no longer has. Its filters and blackholes may change only afterwards: an open
  * tunnel without them admits non-members, and the host would pass decrypted packets on to its router.
  */
+import { tunnelDeviceName } from '../../containers/networks/localNetwork.ts';
 import type { KernelAccess } from '../kernel/access.ts';
 import { batchRepair, type Repair } from '../kernel/repair.ts';
 import { wireguardDeviceName } from './carrier.ts';
-import { aliasOf, deviceExists, type TunnelSettings, tunnelDeviceName } from './device.ts';
+import { aliasOf, deviceExists, type TunnelSettings } from './device.ts';
 
 /** Plans to set the devices down whose UDP port the filter for `settings` would not protect. */
 export async function planExposedDevicesDown(

@@ -2,10 +2,12 @@
  * The VXLAN device of a cluster, with a forwarding entry and permanent neighbour entries for each member that a route leads to.
  * MAC addresses and next hops follow from member ids, so the device learns and floods nothing, and works while agents are down.
  */
+
 import { createHash } from 'node:crypto';
+import { tunnelDeviceName } from '../../containers/networks/localNetwork.ts';
+import type { Route } from '../../support/routeTable.ts';
 import { type KernelAccess, readShowCommandRows } from '../kernel/access.ts';
 import { batchRepair, type Repair } from '../kernel/repair.ts';
-import type { Route } from '../routes/kernel.ts';
 import { innerVxlanPort, linkLocalOf, wireguardDeviceName } from './carrier.ts';
 
 /** The settings of a cluster's VXLAN device. */
@@ -45,11 +47,6 @@ export const vxlanOverheadBytes = { 4: 50, 6: 70 } as const;
 
 /** The outer IP, UDP and WireGuard headers, in bytes. */
 const wireguardOverheadBytes = { 4: 60, 6: 80 } as const;
-
-/** The name of a cluster's device and of its nftables table: `hedgerow` and the VXLAN id in hexadecimal. */
-export function tunnelDeviceName(network: string): string {
-  return `hedgerow${network.replace(/^sha256:/, '').slice(0, 6)}`;
-}
 
 /** Derives the VXLAN id from the cluster id. Distinct ids let the tunnels of several clusters share a UDP port. */
 export function tunnelId(network: string): number {

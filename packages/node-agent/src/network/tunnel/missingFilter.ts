@@ -2,12 +2,12 @@
  * Closes a tunnel while its filter cannot be written. Only the filter keeps non-members out of an unencrypted one, and
  * pool traffic off the uplink where another program's route leads there.
  */
+import { tunnelDeviceName } from '../../containers/networks/localNetwork.ts';
 import type { KernelAccess } from '../kernel/access.ts';
 import type { RouteProblem } from '../kernel/repair.ts';
 import { blackholeTable } from '../routes/blackholes.ts';
 import type { KernelState } from '../state.ts';
 import { wireguardDeviceName } from './carrier.ts';
-import { tunnelDeviceName } from './device.ts';
 
 /** What became of the tunnel's filter in one round. */
 export interface FilterOutcome {

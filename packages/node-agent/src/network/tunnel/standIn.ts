@@ -3,14 +3,15 @@
  * reaches remote containers, although it has no open block. They lie in no pool and follow from the cluster and member ids, so they
  * need no allocation. All members must agree on them, so this is part of the protocol.
  */
+
 import { createHash } from 'node:crypto';
 import { isIP } from 'node:net';
 import { bitsOf, formatAddress, formatPrefix, type Prefix, sizeOf } from '@hedgerow/core/address';
+import { tunnelDeviceName } from '../../containers/networks/localNetwork.ts';
 import { familyOf } from '../../support/addresses.ts';
+import type { Route } from '../../support/routeTable.ts';
 import type { TunnelRouter } from '../routes/desired.ts';
-import type { Route } from '../routes/kernel.ts';
 import type { KernelInputs, KernelState } from '../state.ts';
-import { tunnelDeviceName } from './device.ts';
 
 function digestOf(text: string): Buffer {
   return createHash('sha256').update(text).digest();

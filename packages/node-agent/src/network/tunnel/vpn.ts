@@ -9,10 +9,10 @@ import {
   parsePrefix,
   prefixOf,
 } from '@hedgerow/core/address';
+import { interfaceAddresses } from '../../containers/networks/networks.ts';
 import { familyOf, validAddresses } from '../../support/addresses.ts';
-import { parseJsonRows, type RunIp } from '../kernel/runIp.ts';
+import { parseJsonRows, type RunIp } from '../../support/runIp.ts';
 import { noRules, type RuleSection } from '../kernel/sections.ts';
-import { interfaceAddresses } from '../routes/networks.ts';
 import { tunnelPacketMatch } from './filter.ts';
 
 /** An address of this host, with its interface and the network around it. */

@@ -3,6 +3,7 @@
  * then binds the tunnel to this device in both directions, and deletes the two together. So no firewall rule is needed
  * to keep the tunnel's packets encrypted.
  */
+import { tunnelDeviceName } from '../../containers/networks/localNetwork.ts';
 import { type KernelAccess, outputOf, readShowCommandRows } from '../kernel/access.ts';
 import { planTables } from '../kernel/nftables.ts';
 import { batchRepair, type Repair } from '../kernel/repair.ts';
@@ -14,7 +15,6 @@ import {
   macOf,
   mtuOf,
   type TunnelSettings,
-  tunnelDeviceName,
   vxlanOverheadBytes,
 } from './device.ts';
 import { readWireguard } from './wireguardPeers.ts';

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { readDockerSubnets } from '../../network/routes/bridges.ts';
+import { readDockerSubnets } from '../../containers/networks/bridges.ts';
 import { SubnetList } from './subnets.ts';
 
 test('the driver drops a subnet from its list once Docker lacks its network, but keeps a new one for one more poll', () => {

@@ -2,8 +2,9 @@
  * Lists the subnets of the driver's networks for the agent, which manages their bridges. Docker requests a subnet
  * before it creates the bridge, and not again after a reboot, so the list is on disk by then and stays there.
  */
+
+import { dockerSubnetsPath, readDockerSubnets } from '../../containers/networks/bridges.ts';
 import type { Log } from '../../member/index.ts';
-import { dockerSubnetsPath, readDockerSubnets } from '../../network/routes/bridges.ts';
 import { mkdirDurably, writeDurably } from '../../support/disk.ts';
 
 /** The writer of the list. A failed write is logged, and the next call of `replace` repeats it. */

@@ -5,7 +5,7 @@
  * It is left alone once its user has started, stopped or removed it.
  */
 import { ok, type Result } from '@hedgerow/core';
-import { parseJsonRows } from '../../network/kernel/runIp.ts';
+import { parseJsonRows } from '../../support/runIp.ts';
 import type { StartLog } from './startLog.ts';
 
 /** Runs a program, and returns its output. The message of a refusal has its error output. */

@@ -3,7 +3,7 @@ import { ok, type Result } from '@hedgerow/core';
 import type { Host } from '../../cli/system/host.ts';
 import { writeOwnFiles } from '../../cli/system/ownFiles.ts';
 import { parseRanges } from '../../cli/system/ranges.ts';
-import { parseJsonRows } from '../../network/kernel/runIp.ts';
+import { parseJsonRows } from '../../support/runIp.ts';
 import { cniRuntime, exampleImage, pluginLink, symlinkIfMissing } from './cni.ts';
 import type { CniFiles } from './cniFiles.ts';
 import {

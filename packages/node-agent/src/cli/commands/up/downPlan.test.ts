@@ -1,8 +1,9 @@
 // The plan of `down` and its steps, on a fake host.
+
 import { must, ok, refuse } from '@hedgerow/core';
 import { parseAddress } from '@hedgerow/core/address';
 import { beforeEach, expect, it } from 'vitest';
-import { tunnelDeviceName } from '../../../network/index.ts';
+import { tunnelDeviceName } from '../../../containers/networks/localNetwork.ts';
 import { gatherDownFacts } from './facts.ts';
 import {
   down,

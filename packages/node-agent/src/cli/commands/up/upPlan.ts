@@ -1,7 +1,8 @@
 /** The plan of `hedgerow up`: a pure function of the request and the facts. */
+
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { bridgeName } from '../../../containers/networks/bridges.ts';
 import { planDns } from '../../../dns/setup/steps.ts';
-import { bridgeName } from '../../../network/index.ts';
 import {
   clearTextSteps,
   encryptionNotices,

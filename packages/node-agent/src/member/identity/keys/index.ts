@@ -1,4 +1,3 @@
-export { tunnelKeyOf } from '../../../network/tunnel/tunnelKey.ts';
 export {
   type AgentKey,
   createKey,

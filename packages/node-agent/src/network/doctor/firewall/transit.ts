@@ -1,8 +1,9 @@
 /** Reports the packets that the agent has dropped because this host routes only for its own containers, VMs and VPN clients. */
 
 import { type Finding, faultFinding } from '../../../cli/doctor/findings.ts';
+import { tunnelDeviceName } from '../../../containers/networks/localNetwork.ts';
 import { defaultBackend } from '../../firewall/iptables/backends.ts';
-import { type KernelAccess, type KernelState, tunnelDeviceName } from '../../index.ts';
+import type { KernelAccess, KernelState } from '../../index.ts';
 
 /** A rule of the agent that has dropped packets. */
 export interface TransitDrop {

@@ -1,5 +1,5 @@
 /** Reads the interfaces and routes of the host or of a probe's namespace. */
-import { parseJsonRows } from '../../kernel/runIp.ts';
+import { parseJsonRows } from '../../../support/runIp.ts';
 import type { ProbeOrigin } from './namespace.ts';
 
 interface Link {

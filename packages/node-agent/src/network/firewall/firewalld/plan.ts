@@ -4,12 +4,13 @@
  *
  * The agent never reloads firewalld. That would discard what other programs have set at runtime, such as bans.
  */
+
 import { parseCidr } from '@hedgerow/core/address';
+import { tunnelDeviceName } from '../../../containers/networks/localNetwork.ts';
 import { familyOf } from '../../../support/addresses.ts';
 import type { KernelAccess } from '../../kernel/access.ts';
 import type { Repair } from '../../kernel/repair.ts';
 import type { Cluster } from '../../state.ts';
-import { tunnelDeviceName } from '../../tunnel/device.ts';
 import { commandRepair, permanentConfigCommand } from './command.ts';
 import { createPolicyOrZone } from './create.ts';
 import { planInterimTrustedZone } from './interim.ts';

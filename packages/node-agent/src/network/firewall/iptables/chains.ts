@@ -1,6 +1,7 @@
 /** Names the iptables chains of a cluster. Each holds only the agent's rules, and one rule in a shared chain jumps to it. */
+
 import { hash } from 'node:crypto';
-import { tunnelDeviceName } from '../../tunnel/device.ts';
+import { tunnelDeviceName } from '../../../containers/networks/localNetwork.ts';
 
 /** Where a jump stands among the rules of other programs. `jumpPositions` has the details. */
 export type JumpPosition = 'first' | 'last';

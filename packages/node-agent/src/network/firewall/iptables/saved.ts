@@ -1,5 +1,5 @@
 /** Reads the output of `iptables-save`, and knows when rules that were written with nft make it unreliable. */
-import type { IpOutput } from '../../kernel/runIp.ts';
+import type { IpOutput } from '../../../support/runIp.ts';
 import type { Backend } from './backends.ts';
 import type { ListedRule, ListedTables } from './listing.ts';
 

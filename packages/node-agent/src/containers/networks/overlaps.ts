@@ -21,7 +21,7 @@ import {
 } from '../../member/machine/poolAddresses.ts';
 import { shellQuote } from '../../support/text.ts';
 import { isBridgeOfOpenBlock } from './blockBridge.ts';
-import { isPodBridge } from './desired.ts';
+import { isPodBridge } from './containerBridges.ts';
 import type { LocalNetwork } from './localNetwork.ts';
 import type { HostNetwork, HostRoute } from './networks.ts';
 

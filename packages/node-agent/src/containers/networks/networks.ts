@@ -9,8 +9,8 @@ import {
   parsePrefix,
 } from '@hedgerow/core/address';
 import { validAddresses } from '../../support/addresses.ts';
-import { parseJsonRows, type RunIp, readIp } from '../kernel/runIp.ts';
-import { routeProtocol } from './kernel.ts';
+import { routeProtocol } from '../../support/routeTable.ts';
+import { parseJsonRows, type RunIp, readIp } from '../../support/runIp.ts';
 
 /** An interface's address with the network around it. */
 export interface HostNetwork {

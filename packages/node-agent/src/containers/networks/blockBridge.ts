@@ -1,11 +1,12 @@
 /** Recognizes the bridge of a CNI network whose pool has `subnet=block`. */
+
 import { join } from 'node:path';
 import { contains, covers, type Prefix, prefixOf } from '@hedgerow/core/address';
 import { bookPool, gatewayOf } from '@hedgerow/core/internal/book';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { validAddresses } from '../../support/addresses.ts';
 import { listDirectory } from '../../support/files.ts';
-import { mayBePodBridge } from './desired.ts';
+import { mayBePodBridge } from './containerBridges.ts';
 import type { HostNetwork } from './networks.ts';
 
 /**

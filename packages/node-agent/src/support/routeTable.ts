@@ -5,7 +5,7 @@
 
 import { bitsOf, covers, mergePrefixes, prefixOf } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/internal/pool';
-import { type IpOutput, parseJsonRows, type RunIp, readIp, runIp } from '../kernel/runIp.ts';
+import { type IpOutput, parseJsonRows, type RunIp, readIp, runIp } from './runIp.ts';
 
 /**
  * The protocol number that marks Hedgerow's routes (`ip route show proto 104`). The number is unassigned in iproute2's

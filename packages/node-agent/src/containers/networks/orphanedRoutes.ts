@@ -15,7 +15,7 @@ import {
 } from '@hedgerow/core/address';
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import type { Pool } from '@hedgerow/core/internal/pool';
-import { createRouteTable, type RouteTable } from './kernel.ts';
+import { createRouteTable, type RouteTable } from '../../support/routeTable.ts';
 import { poolsOfRunningAgents } from './presence.ts';
 
 /** The most warnings about other clusters' routes to report at a time. */

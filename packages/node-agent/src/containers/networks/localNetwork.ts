@@ -38,3 +38,8 @@ export function withCurrentAddresses(
   );
   return { ...localNetwork, addresses: [...localNetwork.addresses, ...currentAddresses] };
 }
+
+/** The name of a cluster's tunnel device and of its nftables table: `hedgerow` and the VXLAN id in hexadecimal. */
+export function tunnelDeviceName(network: string): string {
+  return `hedgerow${network.replace(/^sha256:/, '').slice(0, 6)}`;
+}

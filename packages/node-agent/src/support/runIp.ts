@@ -2,7 +2,7 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
-import { runProgram } from '../../support/programs.ts';
+import { runProgram } from './programs.ts';
 
 /** Runs a program: `ip` with these arguments and this input. */
 export type RunIp = (args: readonly string[], input: string) => Promise<IpOutput>;

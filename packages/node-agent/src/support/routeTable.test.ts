@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { poolRouteTable } from './kernel.ts';
+import { poolRouteTable } from './routeTable.ts';
 
 const via = '192.0.2.2';
 
