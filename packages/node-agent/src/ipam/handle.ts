@@ -10,7 +10,6 @@ import type {
   IpamScope,
 } from '../contract/ipam.ts';
 import type { PoolReport } from '../contract/pools.ts';
-import { allocateInDefaultPools } from '../library/defaultPools.ts';
 import { endOnReturn } from '../library/endOnReturn.ts';
 import { refuseAborted, refuseClosed, refuseRemoved, withPublicCode } from '../library/errors.ts';
 import { foundingPools } from '../library/foundingPools.ts';
@@ -28,6 +27,7 @@ import {
   optional,
   required,
 } from '../support/options.ts';
+import { allocateInDefaultPools } from './defaultPools.ts';
 import { exportOptionSchemas } from './files/durableExport.ts';
 import { withoutFallbackMark } from './files/formats/poolDefinitions.ts';
 import { importOptionSchemas } from './files/methods.ts';

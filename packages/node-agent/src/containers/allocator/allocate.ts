@@ -51,8 +51,8 @@ import {
   optional,
   required,
 } from '../../support/options.ts';
+import { checkFallbackPools, readPoolsWithFallbacks } from '../../support/poolChains.ts';
 import { isSocketListening } from '../../support/sockets.ts';
-import { checkFallbackPools, readPoolsWithFallbacks } from './chains.ts';
 import {
   type AllocatorContext,
   allocationOf,

@@ -11,11 +11,11 @@ import type { OpenPool } from '@hedgerow/core/internal/claims';
 import { chooseInZone, durableId, zoneAdvice } from '@hedgerow/core/internal/claims';
 import { durableKey } from '@hedgerow/core/internal/estate';
 import { servesZone } from '@hedgerow/core/internal/pool';
-import { checkFallbackPools, readPoolsWithFallbacks } from '../../containers/allocator/chains.ts';
 import { durableRequestSchemas } from '../../containers/durable/methods.ts';
 import type { DurableMethods, DurableRequest } from '../../contract/durable.ts';
 import type { Parts } from '../../member/runtime/parts.ts';
 import { checkStrictOptions } from '../../support/options.ts';
+import { checkFallbackPools, readPoolsWithFallbacks } from '../../support/poolChains.ts';
 
 type Dependencies = Pick<Parts, 'durable' | 'env' | 'options'>;
 type DurableOutcome = ReturnType<DurableMethods['allocateDurable']>;

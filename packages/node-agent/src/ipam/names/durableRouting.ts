@@ -2,7 +2,6 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatAddress, parseAddress } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/internal/pool';
-import { readPoolsWithFallbacks } from '../../containers/allocator/chains.ts';
 import { durableRequestSchemas, durableSelectorSchemas } from '../../containers/durable/methods.ts';
 import type {
   DurableAllocation,
@@ -18,6 +17,7 @@ import type { Parts } from '../../member/runtime/parts.ts';
 import { allPools, durablePools } from '../../member/runtime/poolKinds.ts';
 import { checkHolderName, nameToLabel } from '../../support/holderNames.ts';
 import { checkStrictOptions, type OptionSchemas, optional } from '../../support/options.ts';
+import { readPoolsWithFallbacks } from '../../support/poolChains.ts';
 import { releaseAtRevision } from './conditionalRelease.ts';
 import {
   allocateDurableOnly,

@@ -15,7 +15,6 @@ import {
   type NameCommand,
 } from '@hedgerow/core/internal/nameLog';
 import type { Pool } from '@hedgerow/core/internal/pool';
-import { checkFallbackPools } from '../../containers/allocator/chains.ts';
 import { allocationOf } from '../../containers/allocator/context.ts';
 import type {
   DurableAllocation,
@@ -26,6 +25,7 @@ import type {
 import type { Parts } from '../../member/runtime/parts.ts';
 import { adviceTexts, type Reader } from '../../member/wording/advice.ts';
 import { encodeValue } from '../../support/nameValues.ts';
+import { checkFallbackPools } from '../../support/poolChains.ts';
 import { eachInTurns } from '../../support/turns.ts';
 import { defaultWaitMs, type WaitOptions } from './nameLog.ts';
 import { awaitValueSupport, checkValueSupport } from './valueLevel.ts';

@@ -4,10 +4,12 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { maxVoters } from '@hedgerow/core/internal/nameLog';
 import type { Agent } from '../../contract/agent.ts';
 import type { IpamOptions } from '../../contract/ipam.ts';
+import { startReconciling } from '../../ipam/reconcileList.ts';
 import { archiveMember, readStoredMember } from '../../member/setup/storedMember.ts';
 import { checkStateDirUnused } from '../../member/store/index.ts';
 import { defaultListen } from '../../member/transport/agentAddress.ts';
 import { preloadLibp2p } from '../../member/transport/index.ts';
+import { startOffering } from '../../ranges/unlisted.ts';
 import { refusePeerRemoved } from '../errors.ts';
 import type { Settings } from '../options.ts';
 import { lostMajorityAdvice } from '../quorumAdvice.ts';
@@ -19,9 +21,7 @@ import { enterCluster } from './enter.ts';
 import { addressOf, type ReplicaList } from './list.ts';
 import { pollReplicas } from './poll.ts';
 import { replacementEntries, startOnOwnPort } from './ports.ts';
-import { startReconciling } from './reconcileList.ts';
 import { createLocalReplica, type LocalReplica } from './self.ts';
-import { startOffering } from './unlisted.ts';
 import { retryUntilDone } from './waiting.ts';
 
 /** A replica that reopens waits at most this many milliseconds to learn whether it was removed meanwhile. */

@@ -6,10 +6,10 @@
 import type { Agent } from '../contract/agent.ts';
 import type { IpamOptions } from '../contract/ipam.ts';
 import type { Log } from '../contract/log.ts';
-import type { OwnRanges } from '../ranges/ownRanges.ts';
-import { nextStep } from '../ranges/peer.ts';
 import { formatList, nameOrId } from '../support/text.ts';
 import { warnProgram } from '../support/warnProgram.ts';
+import type { OwnRanges } from './ownRanges.ts';
+import { nextStep } from './peer.ts';
 
 /** The longest wait for the first message of another peer, in milliseconds. */
 const contactTimeoutMs = 5_000;

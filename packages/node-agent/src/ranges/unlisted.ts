@@ -4,16 +4,16 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isLargeCluster } from '@hedgerow/core/internal/cluster';
-import type { Agent } from '../../contract/agent.ts';
-import { reportBug } from '../../support/bugs.ts';
-import { warnProgram } from '../../support/warnProgram.ts';
-import type { RunningMember } from '../runningMember.ts';
-import { createInviter, isLeavingOrRemoved } from './answer.ts';
-import { withLoop } from './background.ts';
-import { clusterAnswers } from './decide.ts';
-import type { PollResults } from './messages.ts';
-import { pollReplicas } from './poll.ts';
-import type { LocalReplica } from './self.ts';
+import type { Agent } from '../contract/agent.ts';
+import { createInviter, isLeavingOrRemoved } from '../library/replicas/answer.ts';
+import { withLoop } from '../library/replicas/background.ts';
+import { clusterAnswers } from '../library/replicas/decide.ts';
+import type { PollResults } from '../library/replicas/messages.ts';
+import { pollReplicas } from '../library/replicas/poll.ts';
+import type { LocalReplica } from '../library/replicas/self.ts';
+import type { RunningMember } from '../library/runningMember.ts';
+import { reportBug } from '../support/bugs.ts';
+import { warnProgram } from '../support/warnProgram.ts';
 
 /** The pause between rounds, in milliseconds. It must be well below the founding delay. */
 const roundIntervalMs = 1_500;

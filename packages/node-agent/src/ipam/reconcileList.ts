@@ -1,18 +1,18 @@
 /** Removes the members that no longer hold an entry: those that lost their volume, and those that the list has dropped. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { Agent } from '../../contract/agent.ts';
-import { reportBug } from '../../support/bugs.ts';
-import { createForgetter } from '../forgetLost.ts';
-import { becomeOperator } from '../invitation.ts';
-import { removeReplica } from '../removeReplica.ts';
-import type { RunningMember } from '../runningMember.ts';
-import { isLeavingOrRemoved, recordEntryHolders } from './answer.ts';
-import { withLoop } from './background.ts';
-import { clusterAnswers, unanimousMembers } from './decide.ts';
-import type { ClusterAnswer } from './messages.ts';
-import { pollReplicas } from './poll.ts';
-import type { LocalReplica } from './self.ts';
+import type { Agent } from '../contract/agent.ts';
+import { createForgetter } from '../library/forgetLost.ts';
+import { becomeOperator } from '../library/invitation.ts';
+import { removeReplica } from '../library/removeReplica.ts';
+import { isLeavingOrRemoved, recordEntryHolders } from '../library/replicas/answer.ts';
+import { withLoop } from '../library/replicas/background.ts';
+import { clusterAnswers, unanimousMembers } from '../library/replicas/decide.ts';
+import type { ClusterAnswer } from '../library/replicas/messages.ts';
+import { pollReplicas } from '../library/replicas/poll.ts';
+import type { LocalReplica } from '../library/replicas/self.ts';
+import type { RunningMember } from '../library/runningMember.ts';
+import { reportBug } from '../support/bugs.ts';
 
 /** The pause between rounds, in milliseconds. A round polls only while the members differ from the list. */
 const roundIntervalMs = 2_000;
