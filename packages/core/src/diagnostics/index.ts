@@ -40,8 +40,15 @@ export {
   warning,
   warningText,
 } from './render.ts';
-export { type LibraryKind, termsByKind } from './terms.ts';
-export type { Advice, Catalogue, Condition, Diagnostic, Wording } from './types.ts';
+export { type LibraryKind, type MemberKind, type Terms, termsByKind } from './terms.ts';
+export type {
+  Advice,
+  Catalogue,
+  Condition,
+  Diagnostic,
+  ReportedDiagnostic,
+  Wording,
+} from './types.ts';
 export { adviceForUp, replaceThisHostAdvice } from './upAdvice.ts';
 export { type Allocation, type WaitingArguments, waitingCatalogue } from './waiting.ts';
 export { membershipCodes, promotionCommand, type WarningArguments, warnings } from './warnings.ts';

@@ -3,8 +3,6 @@
  * `stateDir`. On the command line, the same options are flags.
  */
 import type { AgentOptions, Log } from '../member/index.ts';
-import { withSetUpByUpCheck } from '../member/runtime/audience.ts';
-import { isManagedByUpCommand } from '../support/upHost.ts';
 import { type Config, toAgentOptions } from './config/index.ts';
 
 const flagByOptionName: Readonly<Record<string, string>> = {
@@ -52,8 +50,7 @@ export function withFlagNames(text: string): string {
  * library options.
  */
 export function agentOptions(config: Config, log: Log): AgentOptions {
-  const options = { ...toAgentOptions(config), log: logWithFlagNames(log), reword: withFlagNames };
-  return withSetUpByUpCheck(options, () => isManagedByUpCommand(config.state));
+  return { ...toAgentOptions(config), log: logWithFlagNames(log), reword: withFlagNames };
 }
 
 /** Wraps a log so that its messages name flags instead of options. */

@@ -3,10 +3,14 @@ import { ok, type Result } from '@hedgerow/core';
 import { containers } from '../containers/feature.ts';
 import type { Agent, AgentOptions } from '../contract/agent.ts';
 import { ipam } from '../ipam/feature.ts';
+import type { Audience } from '../member/audience.ts';
 import { startMember } from '../member/startMember.ts';
 
 /** Starts the agent of a host, without servers. */
-export async function startAgent(options: AgentOptions): Promise<Result<Agent>> {
-  const started = await startMember(options, [ipam(), containers()]);
+export async function startAgent(
+  options: AgentOptions,
+  audience?: Audience,
+): Promise<Result<Agent>> {
+  const started = await startMember(options, [ipam(), containers()], { audience });
   return started.ok ? ok(started.value.agent) : started;
 }

@@ -53,10 +53,11 @@ export async function joinInvited(
   await nextTurn();
   const { preloadLibp2p } = await import('../member/transport/index.ts');
   await preloadLibp2p();
+  const { callAdvice } = await import('./audience.ts');
   const joined = await joinWithKeyRequest(
     { stateDir, token, ...(signal && { signal }) },
     voucher && { voucher, store: (key) => storeAuthorityKey(stateDir, key) },
-    { peers, library: kind },
+    { peers, kind, advice: callAdvice },
   );
   const isDamaged = !joined.ok && joined.error.code === 'token-malformed';
   return withPublicCode(isDamaged ? refuseDamagedInvitation() : joined, 'cannot-join', kind);

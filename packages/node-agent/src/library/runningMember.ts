@@ -36,13 +36,15 @@ export async function runMember(
   await nextTurn();
   const { stateDir, peers = [], log } = options;
   // Load the member on demand. It is most of the library's code, so a static import would stall the program longer.
-  const [{ startMember }, features] = await Promise.all([
+  const [{ startMember }, { programAudience }, features] = await Promise.all([
     import('../member/startMember.ts'),
+    import('./audience.ts'),
     role.features(),
   ]);
   await nextTurn();
   const started = await startMember(options, features, {
     ...role,
+    audience: programAudience(role.kind, options),
     checkState: (state) => checkMembership(state, stateDir, role, invitation),
   });
   if (!started.ok) return started;

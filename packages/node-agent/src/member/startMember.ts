@@ -7,6 +7,7 @@ import { ok, type Result } from '@hedgerow/core';
 import type { Agent, AgentOptions } from '../contract/agent.ts';
 import { withMultiaddrs } from '../support/hostPort.ts';
 import { nextTurn } from '../support/turns.ts';
+import { operatorAudience } from './audience.ts';
 import type { Feature } from './feature.ts';
 import { checkCanListInterfaces } from './machine/host.ts';
 import { memberTasks, startTasks } from './memberTasks.ts';
@@ -80,7 +81,7 @@ export async function openParts(
     const stateCheck = spec.checkState?.(state, options, hasRun);
     if (stateCheck?.ok === false) return stateCheck;
   }
-  const node = openNode(options, state, role?.kind);
+  const node = openNode(options, state, role?.audience ?? operatorAudience(), role?.kind);
   if (!node.ok) return node;
   const parts = await assembleParts(node.value, role?.polls, memberTasks);
   if (!parts.ok) return parts;

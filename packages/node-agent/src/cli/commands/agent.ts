@@ -2,8 +2,10 @@
 
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { apiSocketPath, type DiskConfirmation } from '../../api/index.ts';
+import { operatorAudience } from '../../member/audience.ts';
 import type { Agent, Log } from '../../member/index.ts';
 import { nextTurn } from '../../support/turns.ts';
+import { isManagedByUpCommand } from '../../support/upHost.ts';
 import { type Config, daemonOptions, nodeOptions, saveRecordedRoutes } from '../config/index.ts';
 import { checkDiskConfirmation } from '../diskOverride.ts';
 import { agentOptions } from '../flagNames.ts';
@@ -79,7 +81,8 @@ export const agentCommand: CommandSpec = {
     // Listen for signals only once, so that none is lost while the node restarts.
     const untilStopped = (): Promise<string> => (stopped ??= io.untilStopped());
     for (;;) {
-      const created = await startAgent({ ...agentOptions(config, log), ...diskFlags });
+      const audience = operatorAudience(() => isManagedByUpCommand(config.state));
+      const created = await startAgent({ ...agentOptions(config, log), ...diskFlags }, audience);
       if (!created.ok) return created;
       const ended = await runUntilEnd(config, untilStopped, created.value, log);
       if (!ended.ok || ended.value === undefined) return ended;

@@ -9,14 +9,12 @@ import type { Pool } from '@hedgerow/core/internal/pool';
 import type { DurableImportRefusal } from '../../contract/durableFiles.ts';
 import type { Parts } from '../../member/runtime/parts.ts';
 import { allPools } from '../../member/runtime/poolKinds.ts';
-import { adviceTexts } from '../../member/wording/advice.ts';
+import type { AdviceTexts } from '../../member/wording/advice.ts';
 import { subtractSpans } from '../../support/addresses.ts';
 import { escapeInvisible } from '../../support/text.ts';
 import { formatDefinition, parseDefinition } from './formats/poolDefinitions.ts';
 import { refuseBadFile } from './formats/rows.ts';
 import type { ImportContent } from './importRecovery.ts';
-
-type AdviceSteps = ReturnType<typeof adviceTexts>;
 
 /** A change that a pool needs, as a line of the message and as the argument of `setPool`. */
 interface PoolRepair {
@@ -35,7 +33,7 @@ export function checkPoolDefinitions(
   parts: Parts,
   { rows, pools: selected }: ImportContent,
 ): Result<void, DurableImportRefusal> {
-  const adviceWording = adviceTexts(parts);
+  const adviceWording = parts.audience.advice;
   const overrideAdvice = `To keep the pools as they are, pass ${adviceWording.ignoreDefinitions}.`;
   const repairs: PoolRepair[] = [];
   for (const text of rows.flatMap(({ poolDefinitions = [] }) => poolDefinitions)) {
@@ -78,12 +76,12 @@ function sharesAddresses(one: Pool, other: Pool): boolean {
   return overlaps(prefixOf(one.prefix), prefixOf(other.prefix));
 }
 
-function missingPoolRepair(savedPool: Pool, steps: AdviceSteps): PoolRepair {
+function missingPoolRepair(savedPool: Pool, steps: AdviceTexts): PoolRepair {
   const spec = formatDefinition(savedPool);
   return { text: `pool ${savedPool.name} is missing: ${steps.addPool(spec)}`, spec };
 }
 
-function repairsOf(current: Pool, savedPool: Pool, steps: AdviceSteps): readonly PoolRepair[] {
+function repairsOf(current: Pool, savedPool: Pool, steps: AdviceTexts): readonly PoolRepair[] {
   const { name } = current;
   const repairs: PoolRepair[] = [];
   const mustGrow = !covers(prefixOf(current.prefix), prefixOf(savedPool.prefix));

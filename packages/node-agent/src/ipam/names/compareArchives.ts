@@ -1,7 +1,7 @@
 /** Keeps the alarm `names-forked` raised while the cluster lacks names that this replica had as a former member. */
 import type { Result } from '@hedgerow/core';
 import { alarm } from '@hedgerow/core/internal/diagnostics';
-import { alarmFor } from '../../member/runtime/audience.ts';
+import { alarmFor } from '../../member/audience.ts';
 import type { Parts } from '../../member/runtime/parts.ts';
 import type { Task } from '../../member/runtime/tasks.ts';
 import { intervalTask, skipIfRunning } from '../../member/tasks/schedule.ts';

@@ -27,7 +27,7 @@ import {
 } from './methods.ts';
 import { updateDurableOnly } from './sharedUpdate.ts';
 
-type Dependencies = Pick<Parts, 'env' | 'pools' | 'shell' | 'sharedNames'>;
+type Dependencies = Pick<Parts, 'audience' | 'env' | 'pools' | 'shell' | 'sharedNames'>;
 type DurableOutcome = Promise<Result<readonly DurableAllocation[]>>;
 
 const durableQuerySchemas: OptionSchemas<DurableQuery> = {

@@ -23,14 +23,13 @@ import type {
   DurableRequest,
 } from '../../contract/durable.ts';
 import type { Parts } from '../../member/runtime/parts.ts';
-import { adviceTexts, type Reader } from '../../member/wording/advice.ts';
 import { encodeValue } from '../../support/nameValues.ts';
 import { checkFallbackPools } from '../../support/poolChains.ts';
 import { eachInTurns } from '../../support/turns.ts';
 import { defaultWaitMs, type WaitOptions } from './nameLog.ts';
 import { awaitValueSupport, checkValueSupport } from './valueLevel.ts';
 
-type Dependencies = Pick<Parts, 'env' | 'sharedNames'> & Reader;
+type Dependencies = Pick<Parts, 'audience' | 'env' | 'sharedNames'>;
 type DurableOutcome = Promise<Result<readonly DurableAllocation[]>>;
 
 /** A validated query: it names only `durable=only` pools, and its address is in canonical form. */
@@ -102,7 +101,7 @@ export async function allocateDurableOnly(
     requestablePools,
     requested,
     excluded.value,
-    adviceTexts(parts).explainReserved,
+    parts.audience.advice.explainReserved,
   );
   if (!requestedLocations.ok)
     return existingAllocationsOrRefusal(parts, request, requestedLocations);

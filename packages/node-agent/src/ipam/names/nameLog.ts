@@ -18,6 +18,7 @@ import {
   type NameTableReader,
 } from '@hedgerow/core/internal/nameLog';
 import type { AgentOptions } from '../../contract/agent.ts';
+import type { Audience } from '../../member/audience.ts';
 import { durablePools } from '../../member/runtime/poolKinds.ts';
 import type { Shell } from '../../member/runtime/shell.ts';
 import { refuseNameLogUnanswered } from '../../member/runtime/unanswered.ts';
@@ -27,6 +28,7 @@ import { nextTurn, oncePerTurn } from '../../support/turns.ts';
 import { nameLogView, type ViewSources } from './nameLogView.ts';
 
 interface Dependencies extends ViewSources {
+  readonly audience: Audience;
   readonly state: {
     readonly key: Pick<OpenedState['key'], 'member'>;
     readonly store: Pick<OpenedState['store'], 'storeId' | 'persistNameLog'>;

@@ -8,7 +8,6 @@ import { maxRequestsPerBatch, withSortedKeys } from '@hedgerow/core/internal/nam
 import type { DurableAllocation, DurableUpdate } from '../../contract/durable.ts';
 import type { Parts } from '../../member/runtime/parts.ts';
 import { durablePools } from '../../member/runtime/poolKinds.ts';
-import { adviceTexts } from '../../member/wording/advice.ts';
 import { checkHolderName } from '../../support/holderNames.ts';
 import { encodeValue } from '../../support/nameValues.ts';
 import {
@@ -31,7 +30,7 @@ const updateOptionSchemas: OptionSchemas<DurableUpdate> = {
 
 /** See `Agent.updateDurable`. */
 export async function updateDurableOnly(
-  parts: Pick<Parts, 'env' | 'library' | 'shell' | 'sharedNames'>,
+  parts: Pick<Parts, 'env' | 'audience' | 'shell' | 'sharedNames'>,
   update: DurableUpdate,
 ): Promise<Result<readonly DurableAllocation[]>> {
   const updateCheck = checkUpdate(update);
@@ -49,7 +48,7 @@ export async function updateDurableOnly(
     pools.map(parsePoolCached),
     requested,
     [],
-    adviceTexts(parts).explainReserved,
+    parts.audience.advice.explainReserved,
   );
   if (!requestedLocations.ok) return requestedLocations;
   const newAddresses = requestedLocations.value.map(({ pool, address }) => ({

@@ -20,7 +20,7 @@ import { eachInTurns } from '../../support/turns.ts';
 import { findDurableOnly } from './methods.ts';
 import { countUnallocated } from './sharedCounts.ts';
 
-type Dependencies = Pick<Parts, 'env' | 'sharedNames'>;
+type Dependencies = Pick<Parts, 'audience' | 'env' | 'sharedNames'>;
 
 /** Returns the entry that marks a report as stale, because no quorum of the name log has confirmed it. */
 function noQuorumMarker({ env }: Dependencies): MissingMember {

@@ -6,7 +6,7 @@ import { checkFeatureLevel } from '../../member/admission/levels.ts';
 import type { Parts } from '../../member/runtime/parts.ts';
 import type { WaitOptions } from './nameLog.ts';
 
-type Dependencies = Pick<Parts, 'env' | 'shell' | 'sharedNames'>;
+type Dependencies = Pick<Parts, 'audience' | 'env' | 'shell' | 'sharedNames'>;
 
 /** How long a call waits for a member that has just joined or restarted to announce its feature level. */
 const announcementTimeoutMs = 5_000;

@@ -29,7 +29,7 @@ export type QueryParts = Pick<
   | 'durable'
   | 'env'
   | 'host'
-  | 'library'
+  | 'audience'
   | 'ranges'
   | 'options'
   | 'pools'

@@ -63,7 +63,7 @@ interface LocatedAddress {
 
 /** Everything this node knows about an address. Refusals: `address`. */
 export function showAddress(
-  parts: ViewSources & Pick<Parts, 'sharedNames'>,
+  parts: ViewSources & Pick<Parts, 'audience' | 'sharedNames'>,
   text: string,
 ): Result<AddressDetail> {
   const located = locateAddress(parts, text);

@@ -8,10 +8,11 @@ import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { largeHostRangesLevel, rangesLevel } from '@hedgerow/core/internal/membership';
 import { hasLargeBlocks, type Pool } from '@hedgerow/core/internal/pool';
 import { formatList, shortId } from '../../support/text.ts';
-import { adviceTexts, type Reader } from '../wording/advice.ts';
+import type { Audience } from '../audience.ts';
 
 /** What a running agent knows about the other members. */
-interface LevelContext extends Reader {
+interface LevelContext {
+  readonly audience: Audience;
   readonly env: Pick<Env, 'replica'>;
   readonly shell: { readonly state: Pick<NodeState, 'member' | 'peers'> };
 }
@@ -89,7 +90,7 @@ export function checkLevelRequest(
     old.length > 0 &&
       `Too old: ${formatNames(old)}. Upgrade the agent there, and wait until it is ready.`,
     unknown.length > 0 &&
-      `Unreachable, and not known to be upgraded: ${formatNames(unknown)}. Start or reconnect an upgraded agent there, or ${adviceTexts(context).removeOutdated}`,
+      `Unreachable, and not known to be upgraded: ${formatNames(unknown)}. Start or reconnect an upgraded agent there, or ${context.audience.advice.removeOutdated}`,
     'Then try again. Nothing was changed.',
   ];
   return refuse(

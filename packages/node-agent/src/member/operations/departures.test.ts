@@ -3,6 +3,7 @@ import { must, ok } from '@hedgerow/core';
 import { createNode, type Input } from '@hedgerow/core/internal/cluster';
 import { firstEstate } from '@hedgerow/core/internal/estate';
 import { describe, expect, it } from 'vitest';
+import { operatorAudience } from '../audience.ts';
 import { noBlockUser } from '../feature.ts';
 import { checkNotLeft, onLeft } from '../runtime/memberEnd.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -80,6 +81,7 @@ function node(gone: readonly string[] = []) {
     register,
     pools: [{ name: 'default' }],
     runDirectory: { discoverBlocks: () => ok([]), problems: () => [], setReadiness: () => {} },
+    audience: operatorAudience(),
   } as unknown as Parts;
   return { parts, told };
 }

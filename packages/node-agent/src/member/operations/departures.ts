@@ -10,11 +10,7 @@ import {
   waitingOf,
 } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
-import {
-  libraryRemovalRefusal,
-  libraryWording,
-  refusal,
-} from '@hedgerow/core/internal/diagnostics';
+import { refusal } from '@hedgerow/core/internal/diagnostics';
 import {
   type GiveUpOrder,
   isGiveUpOrdered,
@@ -38,7 +34,7 @@ import type { NamedMember } from '../../contract/members.ts';
 import { detach } from '../../support/bugs.ts';
 import { checkOptionNames, checkStrictOptions, optional, required } from '../../support/options.ts';
 import { formatList, plural, shortId } from '../../support/text.ts';
-import { alarmFor } from '../runtime/audience.ts';
+import { alarmFor } from '../audience.ts';
 import type { ForgottenEvent, Parts } from '../runtime/parts.ts';
 import { durablePools } from '../runtime/poolKinds.ts';
 import type { Tasks } from '../runtime/tasks.ts';
@@ -249,13 +245,12 @@ function forgetReport(parts: DepartureDeps, member: MemberId): ForgetReport {
 
 /** How a `forget` ended, or else what it waits for. */
 function forgetMessage(
-  { library }: DepartureDeps,
+  { audience }: DepartureDeps,
   end: ForgottenEvent | undefined,
   waiting: Waiting | undefined,
 ): string | undefined {
-  if (library === undefined) return end?.message ?? waiting?.message;
-  if (end === undefined) return waiting && libraryWording(library, 'waiting', waiting).message;
-  return libraryRemovalRefusal(library, end.cause ?? '', end.member) ?? end.message;
+  if (end === undefined) return waiting && audience.explain('waiting', waiting).message;
+  return audience.forgetRefusal(end.cause ?? '', end.member) ?? end.message;
 }
 
 /** True while the name log is still removing a forgotten member from its voters. */
@@ -349,10 +344,8 @@ function refuseDurableRelease(count: number): Result<never> {
 function quarantineMessage(parts: DepartureDeps): string {
   const activeAlarms = alarmsOf(parts.shell.state);
   const alarms = activeAlarms.map((each) => withMemberNames(parts, alarmFor(parts, each).message));
-  // The alarms tell a program how to replace its member.
-  if (parts.library) return alarms.join('; ');
   const isForgotten = activeAlarms.some(({ code }) => code === 'forgotten');
-  return refusal('quarantined', 'leave', { detail: alarms.join('; '), isForgotten }).error.message;
+  return parts.audience.leaveRefusal({ detail: alarms.join('; '), isForgotten });
 }
 
 /** Hands over this node's vote on the names of `durable=only` pools, and then its space. */

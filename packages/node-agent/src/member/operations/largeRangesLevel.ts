@@ -14,7 +14,7 @@ import { formatList, nameOrId } from '../../support/text.ts';
 import { checkLevelRequest, membersBelowLevel } from '../admission/levels.ts';
 import type { Parts } from '../runtime/parts.ts';
 
-type Dependencies = Pick<Parts, 'env' | 'library' | 'ranges' | 'shell' | 'state' | 'transport'>;
+type Dependencies = Pick<Parts, 'env' | 'audience' | 'ranges' | 'shell' | 'state' | 'transport'>;
 
 /** The first version of the direct protocol whose agents can announce the level. */
 const firstCapableProtocol = 17;

@@ -14,7 +14,6 @@ import type {
 import { checkStrictOptions, optional, required } from '../../support/options.ts';
 import { checkOpenedUnused } from '../addresses/openedAddresses.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { adviceTexts } from '../wording/advice.ts';
 import type { MethodContext } from './guard.ts';
 import { revokedSelfMessage } from './members.ts';
 import { proposerOf, runPolls } from './poolPolls.ts';
@@ -150,7 +149,7 @@ function describeObstacle(parts: Parts, silent: readonly MemberId[]): string {
   const { members } = parts.env.replica;
   const names = silent.map((member) => shellSafeName(members.get(member)?.name, member));
   const [first] = names;
-  const advice = adviceTexts(parts);
+  const advice = parts.audience.advice;
   if (first === undefined)
     return `no majority of the members could store it. Look for a full disk in ${advice.status}, and repeat the change.`;
   if (names.length === 1)

@@ -65,7 +65,6 @@ import { isAllocatable } from '../machine/poolAddresses.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools, checkRangeSettings } from '../runtime/poolKinds.ts';
 import { emptyZonesField, outsideZoneField, zoneChangeWarnings } from '../status/zones.ts';
-import { adviceTexts } from '../wording/advice.ts';
 import type { MethodContext } from './guard.ts';
 import {
   checkLargeRangesSupport,
@@ -76,7 +75,7 @@ import { checkAuthority } from './members.ts';
 
 type Dependencies = Pick<
   Parts,
-  'env' | 'genesis' | 'options' | 'ranges' | 'host' | 'library' | 'shell' | 'state' | 'transport'
+  'env' | 'genesis' | 'options' | 'ranges' | 'host' | 'audience' | 'shell' | 'state' | 'transport'
 >;
 
 /** Creates the agent's methods for pools. */
@@ -399,7 +398,7 @@ function planPoolAddition(
   if (!validated.ok) {
     const containedPool = allPools(parts).find(({ prefix }) => isWider(pool.prefix, prefix));
     const growAdvice = containedPool
-      ? `, or ${adviceTexts(parts).grow(containedPool.name, pool.prefix)}`
+      ? `, or ${parts.audience.advice.grow(containedPool.name, pool.prefix)}`
       : '';
     return refuseUnchanged({ ...validated.error, message: validated.error.message + growAdvice });
   }
@@ -448,8 +447,8 @@ function refuseUnchanged({ code, message }: Refusal): Result<never> {
 }
 
 /** Describes the keystone's owner, which adds pools, in words that complete "it waits ...". */
-function describeKeystoneWait({ genesis, env, shell, state, library }: Dependencies): string {
-  const adviceWording = adviceTexts({ library });
+function describeKeystoneWait({ genesis, env, shell, state, audience }: Dependencies): string {
+  const adviceWording = audience.advice;
   const keystone = keystoneOf(genesis);
   const { view, members } = env.replica;
   const piece = keystone && view.lookup(keystone.pool, keystone.prefix);

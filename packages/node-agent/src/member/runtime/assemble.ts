@@ -11,6 +11,7 @@ import type { AgentEvents, AgentOptions } from '../../contract/agent.ts';
 import { type Log, silentLog } from '../../contract/log.ts';
 import { GuestTracker } from '../admission/access.ts';
 import { createMemberPoll, PreSharedKeys } from '../admission/preSharedKeys.ts';
+import type { Audience } from '../audience.ts';
 import { noBlockUser } from '../feature.ts';
 import { signerOf, verify } from '../identity/keys/index.ts';
 import { Journal } from '../journal/journal.ts';
@@ -74,6 +75,7 @@ export async function assembleParts(
 export function openNode(
   options: AgentOptions,
   state: OpenedState,
+  audience: Audience,
   library: StoredNode['library'],
 ): Result<StoredNode> {
   const { store, key } = state;
@@ -116,6 +118,7 @@ export function openNode(
     deferredStore,
     votes: voteCache,
     isCopied: confirmationNeeded.value,
+    audience,
     library,
   });
 }

@@ -7,9 +7,9 @@ import type { AgentOptions } from '../../contract/agent.ts';
 import { detach } from '../../support/bugs.ts';
 import { createPublishLimitCheck, sendRevocation } from '../admission/access.ts';
 import { answerJoin, explainNonMember } from '../admission/answerJoin.ts';
+import { alarmFor } from '../audience.ts';
 import { createTransport, defaultListen, type Transport } from '../transport/index.ts';
 import type { DialFault, TransportOptions } from '../transport/types.ts';
-import { alarmFor } from './audience.ts';
 import { memberInMultiaddr } from './latestToken.ts';
 import { otherClusterAlarms } from './otherClusters.ts';
 import type { Parts, PortSharing, StoredNode } from './parts.ts';
@@ -44,7 +44,7 @@ export async function openTransport(
   const currentHandlers = (): RequestHandlers | undefined => parts().tasks.requests.handlers();
   const mayPublish = createPublishLimitCheck(env, log);
   const transport = await createTransport({
-    library: node.library,
+    advice: node.audience.advice,
     key: state.key,
     keys: () => preSharedKeys.keys,
     network: state.store.identity.network,

@@ -16,6 +16,7 @@ import type { SharedNames } from '../../ipam/names/nameLog.ts';
 import type { OwnRanges } from '../../ranges/ownRanges.ts';
 import type { GuestTracker } from '../admission/access.ts';
 import type { MemberPoll, PreSharedKeys } from '../admission/preSharedKeys.ts';
+import type { Audience } from '../audience.ts';
 import type { BlockUser, Feature } from '../feature.ts';
 import type { Journal } from '../journal/journal.ts';
 import type { OpenedState } from '../store/index.ts';
@@ -45,12 +46,15 @@ export interface StoredNode {
   readonly evictUpdate: StoredSet['evictUpdate'];
   readonly compact: StoredSet['compact'];
   readonly votes: VerifiedVoteCache;
+  readonly audience: Audience;
   /** The kind that the library opened. Undefined if an operator or `createAgent` started this agent. */
   readonly library: LibraryKind | undefined;
 }
 
 /** What an entry point passes to `startMember`, beside the user's options and the features. */
 export interface StartOptions extends PortSharing {
+  /** Default: an operator. */
+  readonly audience?: Audience | undefined;
   readonly kind?: LibraryKind;
   /** Refuses a state directory before anything in it changes. */
   readonly checkState?: (state: OpenedState) => Result<void>;

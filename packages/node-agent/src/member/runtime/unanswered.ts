@@ -3,12 +3,12 @@
 import { type Result, refuse } from '@hedgerow/core';
 import { alarmsOf, type Env, type NodeState } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
-import { startAloneAdvice, termsByKind } from '@hedgerow/core/internal/diagnostics';
+import { startAloneAdvice } from '@hedgerow/core/internal/diagnostics';
 import type { NameLogStatus } from '@hedgerow/core/internal/nameLog';
-import { adviceTexts } from '../wording/advice.ts';
-import { type Audience, alarmFor } from './audience.ts';
+import { type Audience, alarmFor } from '../audience.ts';
 
-interface Dependencies extends Audience {
+interface Dependencies {
+  readonly audience: Audience;
   readonly env: Env;
   readonly shell: { readonly state: NodeState };
 }
@@ -28,7 +28,7 @@ export function refuseNameLogUnanswered(
   const outcome = outcomeTexts[code];
   const localCauseText = quarantineText(node) ?? unconfirmedCopyText(node, log);
   if (localCauseText !== undefined) return refuse(code, `${localCauseText}. ${outcome}`);
-  const { status } = adviceTexts(node);
+  const { status } = node.audience.advice;
   const text = {
     'not-ready': `This host reaches no quorum of the hosts that store the names of this pool. ${outcome} ${status} shows why.`,
     unconfirmed: `${outcome} Repeat the request; ${status} shows what this host waits for.`,
@@ -46,7 +46,7 @@ function quarantineText(node: Dependencies): string | undefined {
     ({ code, cause }) => code === 'clone' && cause !== 'seen-by-guardian',
   );
   return clone === undefined
-    ? `This host is quarantined. The alarms in ${adviceTexts(node).status} show why`
+    ? `This host is quarantined. The alarms in ${node.audience.advice.status} show why`
     : `This host is quarantined: ${alarmFor(node, clone).message}`;
 }
 
@@ -57,7 +57,7 @@ function unconfirmedCopyText(
   const awaitedMembers =
     log?.unconfirmedBy.filter((member) => member !== node.shell.state.member) ?? [];
   if (awaitedMembers.length === 0) return undefined;
-  return `The state directory was copied, moved or restored, so this host does not vote until other hosts confirm it. Start ${namesOf(node, awaitedMembers)} or repair the network. ${startAloneAdvice(termsByKind[node.library ?? 'host'])}`;
+  return `The state directory was copied, moved or restored, so this host does not vote until other hosts confirm it. Start ${namesOf(node, awaitedMembers)} or repair the network. ${startAloneAdvice(node.audience.terms)}`;
 }
 
 /** Lists each name once, because a replica that lost its volume has the name of its predecessor. */

@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
+import type { MemberKind } from '@hedgerow/core/internal/diagnostics';
 import { decodeGenesis, highestLevel, provesAdmission } from '@hedgerow/core/internal/membership';
 import { checkAbsolute } from '../../support/absolute.ts';
 import { rmdirDurably } from '../../support/disk.ts';
@@ -61,6 +62,8 @@ export interface KeyRequest {
 
 /** How the node will run. @internal */
 export interface JoiningNode extends Reader {
+  /** The kind that the request names. Default: `host`. */
+  readonly kind?: MemberKind;
   readonly peers?: readonly string[] | undefined;
   /** See `JoinQuestion`. */
   readonly needsEncryption?: boolean;
@@ -75,7 +78,7 @@ export function joinCluster(options: JoinOptions): Promise<Result<Born>> {
 export async function joinWithKeyRequest(
   options: JoinOptions,
   request: KeyRequest | undefined,
-  { peers = [], library, needsEncryption = false }: JoiningNode = {},
+  { peers = [], advice, kind = 'host', needsEncryption = false }: JoiningNode = {},
 ): Promise<Result<Born>> {
   const checked = checkJoin(options);
   if (!checked.ok) return checked;
@@ -100,12 +103,12 @@ export async function joinWithKeyRequest(
   const joinReply = await requestJoin({
     dial: [...new Set([...dial, ...peers])],
     psk,
-    library,
+    advice,
     key: key.value,
     question: {
       ...buildJoinQuestion(token.value, member),
       level: highestLevel,
-      kind: library ?? 'host',
+      kind,
       needsEncryption,
       ...(request && { voucher: request.voucher }),
     },

@@ -1,10 +1,9 @@
 /** Collects the warnings and the advice of the status. */
 
 import type { Waiting } from '@hedgerow/core/internal/cluster';
-import { type Condition, libraryWarning, warning } from '@hedgerow/core/internal/diagnostics';
+import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import { ignoredRangeWarnings } from '../../containers/status/hostRanges.ts';
 import type { Status } from '../../contract/status.ts';
-import { kindOfSteps } from '../runtime/audience.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { isDiskFull } from '../store/index.ts';
 import { slowWarnings } from './slowness.ts';
@@ -14,7 +13,7 @@ import { noPoolForZoneWarnings } from './zones.ts';
 
 type Dependencies = Pick<
   Parts,
-  'env' | 'features' | 'host' | 'library' | 'options' | 'pools' | 'reports' | 'shell'
+  'env' | 'features' | 'host' | 'audience' | 'library' | 'options' | 'pools' | 'reports' | 'shell'
 >;
 
 /**
@@ -26,7 +25,6 @@ export function noticeFields(
   isFullStatus: boolean,
   waiting: readonly Waiting[],
 ): Pick<Status, 'notices'> {
-  const kind = kindOfSteps(parts);
   const notices = [
     ...(parts.reports.forgottenHosts ?? []),
     ...(parts.host ? parts.reports.hostWarnings : lostStateWarnings(parts)),
@@ -43,7 +41,7 @@ export function noticeFields(
     ...(isFullStatus
       ? [...diskFullWarnings(parts), ...forgetPausedWarnings(parts), ...membershipWarnings(parts)]
       : []),
-  ].map((each) => (kind ? libraryWarning(kind, each) : each));
+  ].map(parts.audience.warning);
   return notices.length > 0 ? { notices } : {};
 }
 

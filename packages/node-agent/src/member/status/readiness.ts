@@ -85,7 +85,15 @@ function waitingReasonsOf(
 export function readinessOf(
   parts: Pick<
     Parts,
-    'env' | 'library' | 'options' | 'pools' | 'ranges' | 'shell' | 'reports' | 'transport'
+    | 'env'
+    | 'audience'
+    | 'library'
+    | 'options'
+    | 'pools'
+    | 'ranges'
+    | 'shell'
+    | 'reports'
+    | 'transport'
   >,
   status: Status,
 ): Readiness {

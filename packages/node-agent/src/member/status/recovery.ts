@@ -10,7 +10,6 @@ import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { type Remedy, recoveryStep, shellSafeName } from '@hedgerow/core/internal/diagnostics';
 import type { RemovalReport, RemovalRequest } from '../../contract/departures.ts';
 import type { Status } from '../../contract/status.ts';
-import { isSetUpByUp, kindOfSteps } from '../runtime/audience.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { authorityKeyPath } from '../store/index.ts';
 import { advisedSteps, removalSentence } from '../wording/removals.ts';
@@ -18,7 +17,7 @@ import { answeringMembers } from './waiting.ts';
 
 const maxReasons = 3;
 
-type Sources = Pick<Parts, 'shell' | 'env' | 'transport' | 'reports' | 'options' | 'library'>;
+type Sources = Pick<Parts, 'shell' | 'env' | 'transport' | 'reports' | 'options' | 'audience'>;
 
 /** Core's removal plan, with the names of the members and the place for each command. */
 export function removalReport(parts: Sources, { lost }: RemovalRequest = {}): RemovalReport {
@@ -68,8 +67,7 @@ export function recoveryStatus(parts: Sources): Pick<Status, 'hasOpenBlock' | 'r
     nameOf: (member: MemberId): string => commandLineName(members, member),
     isOperator: admissions.mayOrder(state.member),
     isKeyStored: isKeyStored(parts),
-    kind: kindOfSteps(parts) ?? ('host' as const),
-    hasUp: isSetUpByUp(parts.options),
+    ...parts.audience.recoveryStyle(),
     holdDownMs: state.tuning.forgetRestMs,
     // Keep only one message for each code.
     reasons: [...new Map(reasons.map(({ code, message }) => [code, message])).values()].slice(

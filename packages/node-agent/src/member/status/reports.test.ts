@@ -4,6 +4,7 @@ import { firstEstate } from '@hedgerow/core/internal/estate';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { describe, expect, it } from 'vitest';
 import { version } from '../../support/version.ts';
+import { operatorAudience } from '../audience.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { emptyReports } from '../runtime/taskReports.ts';
 import { decodeSummary, encodeOwnSummary } from './nodeSummary.ts';
@@ -79,6 +80,7 @@ function node({
       foreign: { machines: [], reports: [], warnings: [] },
     },
     reports: emptyReports(),
+    audience: operatorAudience(),
   } as unknown as Parts;
 }
 

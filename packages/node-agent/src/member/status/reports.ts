@@ -13,8 +13,6 @@ import {
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import {
   adviceFor,
-  adviceForUp,
-  libraryWording,
   shellSafeName,
   type WaitingArguments,
   waiting,
@@ -37,7 +35,6 @@ import type { RouteProblem } from '../../network/index.ts';
 import { shortId } from '../../support/text.ts';
 import { version } from '../../support/version.ts';
 import { effectiveHeldAddresses } from '../addresses/unavailable.ts';
-import { isSetUpByUp, kindOfSteps } from '../runtime/audience.ts';
 import { listenAddresses } from '../runtime/network.ts';
 import { otherClusterAlarms } from '../runtime/otherClusters.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -58,6 +55,7 @@ export type StatusSources = Pick<
   | 'env'
   | 'features'
   | 'host'
+  | 'audience'
   | 'library'
   | 'ranges'
   | 'genesis'
@@ -155,8 +153,7 @@ function withAllocationState({ pools, host }: StatusSources, entry: Waiting): Wa
 /** Adds what the reducer does not know to an entry: the command that removes a host, or the name of a bridge. */
 function withLocalFacts(parts: StatusSources, entry: Waiting): Waiting {
   const { code, cause } = entry;
-  // A replica of the library is told about `alone` instead, and `remove` chooses its own order.
-  if (parts.library || parts.pools.length === 0) return entry;
+  if (!parts.audience.readsHostFacts || parts.pools.length === 0) return entry;
   if (code === 'start' && cause === 'confirmation') {
     const { members } = entry.args as WaitingArguments['start']['confirmation'];
     if (members.length === 0) return entry;
@@ -180,15 +177,11 @@ function withAdvice<Entry extends Waiting>(
   kind: 'alarm' | 'waiting',
   entry: Entry,
 ): Entry & StatusAdvice {
-  const { library, options } = parts;
-  const upAdvice = isSetUpByUp(options) ? adviceForUp(entry) : {};
-  const { message = entry.message, ...advice } = library
-    ? libraryWording(library, kind, entry)
-    : upAdvice;
+  const { message, ...advice } = parts.audience.explain(kind, entry);
   return {
     ...entry,
     ...adviceFor(kind, entry.code, entry.cause),
-    ...(kindOfSteps(parts) === library && advice),
+    ...advice,
     message: withMemberNames(parts, message),
   };
 }

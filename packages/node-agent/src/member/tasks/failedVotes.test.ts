@@ -1,5 +1,6 @@
 import { ok, refuse } from '@hedgerow/core';
 import { afterEach, expect, it, vi } from 'vitest';
+import { operatorAudience } from '../audience.ts';
 import { emptyReports } from '../runtime/taskReports.ts';
 import { watchFailedVotes } from './failedVotes.ts';
 
@@ -9,7 +10,12 @@ function watching() {
   vi.useFakeTimers();
   const [emit, putNotes] = [vi.fn(), vi.fn().mockReturnValue(ok(undefined))];
   const reports = emptyReports();
-  const parts = { events: { emit }, options: {}, reports, state: { store: { putNotes } } };
+  const parts = {
+    events: { emit },
+    audience: operatorAudience(),
+    reports,
+    state: { store: { putNotes } },
+  };
   return { task: watchFailedVotes(parts as never), emit, putNotes, reports };
 }
 

@@ -1,6 +1,6 @@
 /** Keeps the alarm `storage` raised while this node cannot store its votes as a guardian. */
 import { alarm } from '@hedgerow/core/internal/diagnostics';
-import { alarmFor } from '../runtime/audience.ts';
+import { alarmFor } from '../audience.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { intervalTask } from './schedule.ts';
 
@@ -18,7 +18,7 @@ export interface FailedVotes {
  * repeat a request that other guardians have decided, and an idle cluster sends no new one.
  */
 export function watchFailedVotes(
-  parts: Pick<Parts, 'events' | 'library' | 'options' | 'reports' | 'state'>,
+  parts: Pick<Parts, 'events' | 'audience' | 'options' | 'reports' | 'state'>,
 ): FailedVotes {
   const { events, reports, state } = parts;
   let isStopped = false;

@@ -2,7 +2,7 @@
 // symptoms, and may be nested.
 import { type Refusal, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
-import { adviceTexts, type Reader } from '../wording/advice.ts';
+import { type AdviceTexts, commandAdvice, type Reader } from '../wording/advice.ts';
 import { maxRoundTripMs } from './protocols.ts';
 import type { DialFault } from './types.ts';
 
@@ -10,16 +10,16 @@ import type { DialFault } from './types.ts';
 interface FaultPattern<Fault extends string> {
   readonly fault: Fault;
   readonly pattern: RegExp;
-  readonly message: (where: string, reader: Reader) => string;
+  readonly message: (where: string, advice: AdviceTexts) => string;
 }
 
 const dialFaults: readonly FaultPattern<DialFault>[] = [
   {
     fault: 'wrong-key',
     pattern: /WrongKeyError/,
-    message: (where, reader) =>
+    message: (where, advice) =>
       `wrong key: the agent at ${where} has another pre-shared key. It belongs to another cluster, or the ` +
-      `key was rotated after the token was created or while one of the two hosts was off. ${adviceTexts(reader).wrongKey}`,
+      `key was rotated after the token was created or while one of the two hosts was off. ${advice.wrongKey}`,
   },
   {
     fault: 'self',
@@ -61,9 +61,9 @@ const dialFaults: readonly FaultPattern<DialFault>[] = [
   {
     fault: 'no-answer',
     pattern: /SlowHandshakeError/,
-    message: (where, reader) =>
+    message: (where, advice) =>
       `${where} accepted the connection, but the handshake timed out. The agent there may be stalled by its disk or CPU, ` +
-      `or the round trip may exceed the supported ${maxRoundTripMs / 1000} s. ${adviceTexts(reader).slowHandshake}`,
+      `or the round trip may exceed the supported ${maxRoundTripMs / 1000} s. ${advice.slowHandshake}`,
   },
   {
     fault: 'not-hedgerow',
@@ -109,25 +109,25 @@ export class SameAddressError extends Error {
 
 /**
  * Explains a failed dial. With several addresses, `error` has one error per address, in order, and the message names
- * only the addresses that had the reported fault. `dialler.self` is the dialling node's id, to detect that it reached itself.
+ * only the addresses that had the reported fault. `self` is the dialling node's id, to detect that it reached itself.
  */
 export function explainDialFailure(
   error: unknown,
   where: string | readonly string[],
-  dialler: Reader & { readonly self?: MemberId } = {},
+  { self, advice = commandAdvice }: Reader & { readonly self?: MemberId } = {},
 ): Refusal<DialFault> {
   const addresses = typeof where === 'string' ? [where] : where;
   const errors = error instanceof AggregateError ? error.errors : [error];
   const perAddress = errors.length === addresses.length ? errors : [error];
   const symptoms = perAddress.map((one) => flattenErrorText(one));
-  const texts = symptoms.map((text) => (reachedSelf(text, dialler.self) ? 'dial self' : text));
+  const texts = symptoms.map((text) => (reachedSelf(text, self) ? 'dial self' : text));
   for (const { fault, pattern, message } of dialFaults) {
     const matching = addresses.filter((_, index) =>
       pattern.test(texts[Math.min(index, texts.length - 1)] ?? ''),
     );
     // Report `self` only if every address leads back to this node, because it explains no other address's failure.
     if (matching.length === 0 || (fault === 'self' && matching.length < addresses.length)) continue;
-    return { code: fault, message: message(matching.join(', '), dialler) };
+    return { code: fault, message: message(matching.join(', '), advice) };
   }
   const all = addresses.join(', ');
   return { code: 'failed', message: `no connection to ${all}: ${reasonOf(error)}.` };
@@ -144,7 +144,8 @@ export function explainListenFailure(error: unknown, listen: readonly string[]):
   const failedAddresses = listen.filter((address) => symptoms.includes(`${address}: `));
   const where = (failedAddresses.length > 0 ? failedAddresses : listen).join(', ');
   const known = listenFaults.find(({ pattern }) => pattern.test(symptoms));
-  if (known !== undefined) return refuse(known.fault, `Cannot listen: ${known.message(where, {})}`);
+  if (known !== undefined)
+    return refuse(known.fault, `Cannot listen: ${known.message(where, commandAdvice)}`);
   return refuse('listen-failed', `Cannot listen on ${where}: ${reasonOf(error)}.`);
 }
 

@@ -350,8 +350,8 @@ export class Libp2pTransport implements Transport {
   }
 
   async #dialPeer(addresses: readonly string[]): Promise<Result<MemberId, Refusal<DialFault>>> {
-    const { key, keys, listen, library } = this.#options;
-    const dialler = { self: key.member, listen, library };
+    const { key, keys, listen, advice } = this.#options;
+    const dialler = { self: key.member, listen, advice };
     const dialled = await dialWithEachKey(this.#node, addresses, dialler, keys().length);
     if (!dialled.ok) return dialled;
     const established = await this.#sessions.established(dialled.value);

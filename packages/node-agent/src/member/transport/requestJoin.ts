@@ -3,7 +3,7 @@
 import { ok, type Refusal, type Result } from '@hedgerow/core';
 import type { Libp2p } from 'libp2p';
 import type { AgentKey } from '../identity/keys/index.ts';
-import { adviceTexts, type Reader } from '../wording/advice.ts';
+import { commandAdvice, type Reader } from '../wording/advice.ts';
 import { explainDialFailure } from './failures.ts';
 import { sendJoinRequest, type Welcome } from './joinExchange.ts';
 import { parseDialAddress } from './multiaddrs.ts';
@@ -124,7 +124,7 @@ function summarizeRefusals(
     const code = errors.at(-1)?.code ?? 'bad-address';
     const message = `Cannot join: ${messages || 'there is no address to connect to.'}`;
     if (refusals.length > 0 || errors.length === 0) return { code, message };
-    const advice = adviceTexts(reader).joinElsewhere;
+    const advice = (reader.advice ?? commandAdvice).joinElsewhere;
     return { code, message: `${message.replace(/\.?$/, '.')} ${advice}` };
   }
   return {
@@ -141,7 +141,7 @@ function summarizeRefusals(
 async function requestAtAddress(
   node: Libp2p,
   address: string,
-  { question, beforeRequest, signal, library }: RequestJoinOptions,
+  { question, beforeRequest, signal, advice }: RequestJoinOptions,
   contacted: Set<string>,
 ): Promise<JoinOutcome | undefined> {
   const parsed = parseDialAddress(address);
@@ -167,6 +167,6 @@ async function requestAtAddress(
     const { code, message } = answer.value;
     return { refusal: { code, message, address }, isDefinite: true };
   } catch (error) {
-    return { refusal: explainDialFailure(error, address, { library }), isDefinite: false };
+    return { refusal: explainDialFailure(error, address, { advice }), isDefinite: false };
   }
 }

@@ -1,8 +1,8 @@
-/** The next steps that the agent's own messages advise: commands for an operator, and calls for the program of a library member. */
+/** The next steps that the agent's own messages advise. */
 import { explainReserved } from '@hedgerow/core/internal/book';
-import type { LibraryKind } from '@hedgerow/core/internal/diagnostics';
 
-interface AdviceTexts {
+/** The steps, in the form that one audience can take. */
+export interface AdviceTexts {
   readonly status: string;
   readonly ignoreDefinitions: string;
   /** For members that hold up a new feature. */
@@ -20,7 +20,8 @@ interface AdviceTexts {
   forgetMajority(members: readonly string[]): string;
 }
 
-const cliAdvice: AdviceTexts = {
+/** The steps as commands, for an operator. */
+export const commandAdvice: AdviceTexts = {
   status: '"hedgerow status"',
   ignoreDefinitions: '--column poolDefinitions=',
   removeOutdated:
@@ -38,41 +39,8 @@ const cliAdvice: AdviceTexts = {
   forgetMajority: () => 'follow the steps of "hedgerow doctor"',
 };
 
-const libraryAdvice: AdviceTexts = {
-  status: 'agent.status()',
-  ignoreDefinitions: "columns: { poolDefinitions: '' }",
-  removeOutdated: 'call remove(id) for a member that is permanently off.',
-  wrongKey: 'Check that the address leads to a member of this cluster.',
-  slowHandshake: 'Check the network to that host.',
-  joinElsewhere:
-    'If the hosts in the invitation are off, set `peers` to the address of one that runs, or call invite() on it.',
-  explainReserved(pool, block, reason) {
-    const set = (setting: string): string => `call setPool('${pool.name}=PREFIX,${setting}')`;
-    const addStatic = `${set('static=ADDRESS')}, repeating the pool's other \`static\` properties`;
-    if (reason === 'pool-excluded')
-      return `pool ${pool.name} excludes it, as agent.pools() shows; request another`;
-    if (reason === 'outside-range')
-      return `it is outside the ranges of pool ${pool.name}; request another, or ${addStatic}`;
-    if (reason === 'gateway' && pool.gateway === 'none')
-      return `a bridge takes the first address of pool ${pool.name}, even with gateway=none; request another, or, if no bridge uses it, ${addStatic}`;
-    if (reason === 'perhaps-router')
-      return `routers often use this address, and pool ${pool.name} has no gateway set: ${set('gateway=ADDRESS')}, or request another`;
-    return explainReserved(pool, block, reason);
-  },
-  addPool: (spec) => `call setPool('${spec}')`,
-  changePool: (pool, prefix, settings) => `call setPool('${pool}=${prefix},${settings.join(',')}')`,
-  grow: (pool, prefix) => `call setPool('${pool}=${prefix}')`,
-  forget: (member) => `call remove('${member}')`,
-  forgetMajority: (members) =>
-    `call remove([${members.map((each) => `'${each}'`).join(', ')}], { force: true })`,
-};
-
-/** Who reads a message: the program of a library member, or else an operator. */
+/** An option of code that may run before there is a member, and so without its audience. */
 export interface Reader {
-  readonly library?: LibraryKind | undefined;
-}
-
-/** The steps in the form that this reader can take. */
-export function adviceTexts({ library }: Reader): AdviceTexts {
-  return library ? libraryAdvice : cliAdvice;
+  /** Default: `commandAdvice`. */
+  readonly advice?: AdviceTexts | undefined;
 }

@@ -4,6 +4,7 @@ import type { Env, NodeState } from '@hedgerow/core/internal/cluster';
 import { NameLogLoader, type NameLogOutput } from '@hedgerow/core/internal/nameLog';
 import { type Machine, Random } from '@hedgerow/core/testing';
 import { SharedNames } from '../../ipam/names/nameLog.ts';
+import { operatorAudience } from '../../member/audience.ts';
 import type { Store } from '../../member/store/index.ts';
 import type { Timers } from '../../support/timers.ts';
 import { afterNameLogDelay, nameLogNowMs } from './clock.ts';
@@ -49,6 +50,7 @@ export class NameReplica {
       timers.soon(() => done(this.#write(writes)));
     const store = { storeId: disk.storeId, persistNameLog };
     const dependencies = {
+      audience: operatorAudience(),
       env,
       genesis: cluster.genesis,
       isCopied: disk.isCopied === true,
