@@ -16,7 +16,7 @@ import { effectiveCooldownMs } from './locations.ts';
 import type { HostNetwork } from './networks/networks.ts';
 import { areSameNetworks } from './networks/networks.ts';
 import { createPoolFiles, publicationsOf } from './poolFiles.ts';
-import { createRunDirectory, nodeFiles, type RunDirectory } from './rundir/index.ts';
+import { createRunDirectory, type DurableAddresses, nodeFiles, type RunDirectory } from './rundir/index.ts';
 import type { WatchedHost, Watchers } from './watchers.ts';
 
 type HostScanner = Watchers['kernel']['check'];
@@ -25,6 +25,7 @@ type HostScanner = Watchers['kernel']['check'];
 export async function assembleHost(
   base: Parts,
   bootId: string,
+  durable: DurableAddresses,
   createWatchers: (host: WatchedHost) => Watchers,
 ): Promise<Result<WatchedHost>> {
   const { options, state, log } = base;
@@ -37,7 +38,7 @@ export async function assembleHost(
     ({ file }) => file,
   );
   const ownForwarding = new AgentEnabledForwarding(options.runDir ?? defaultRunDir, bootId);
-  const runDirectory = openRunDirectory(base, bootId, files, (reuse) =>
+  const runDirectory = openRunDirectory({ ...base, durable }, bootId, files, (reuse) =>
     watchers.kernel.check(reuse),
   );
   if (!runDirectory.ok) return runDirectory;
@@ -52,6 +53,7 @@ export async function assembleHost(
     },
     bootId,
     runDirectory: runDirectory.value,
+    durable,
     findings,
     poolFiles: createPoolFiles(() => parts),
     routeMode: routeModeOf(options),
@@ -72,7 +74,7 @@ export async function assembleHost(
 }
 
 function openRunDirectory(
-  { options, log, name, state, shell, durable }: Parts,
+  { options, log, name, state, shell, durable }: Parts & Pick<WatchedHost, 'durable'>,
   bootId: string,
   pools: readonly Pool[],
   scanHost: HostScanner,

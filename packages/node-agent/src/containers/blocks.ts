@@ -11,18 +11,21 @@ import type { BlockEffect } from '../member/runtime/tasks.ts';
 import type { MemberKind } from '../member/transport/index.ts';
 import { isNeverHost } from './bootId.ts';
 import type { WatchedHost } from './watchers.ts';
+import type { DurableAddresses } from './rundir/durable.ts';
 
 const unpublishedFenceText =
   'the migration fence must first be written to the run directory, which is not writable';
 
 /** Without a run directory, no block has an allocation. */
 export class ContainerBlocks implements BlockUser {
+  readonly durable: DurableAddresses;
   readonly #parts: Parts;
   readonly #host: () => WatchedHost | undefined;
   /** The latest effect on each block that no run directory has answered. */
   readonly #unanswered = new Map<string, BlockEffect>();
 
-  constructor(parts: Parts, host: () => WatchedHost | undefined) {
+  constructor(parts: Parts, host: () => WatchedHost | undefined, durable: DurableAddresses) {
+    this.durable = durable;
     this.#parts = parts;
     this.#host = host;
   }

@@ -18,10 +18,11 @@ import { watchHost } from './tasks/watchHost.ts';
 import { watchKernel } from './tasks/watchKernel.ts';
 import { watchLan } from './tasks/watchLan.ts';
 import type { WatchedHost, Watchers } from './watchers.ts';
+import type { DurableAddresses } from './rundir/durable.ts';
 
 /** Makes a host of a member. */
-export function createHost(member: Parts, bootId: string): Promise<Result<WatchedHost>> {
-  return assembleHost(member, bootId, createWatchers);
+export function createHost(member: Parts, bootId: string, durable: DurableAddresses): Promise<Result<WatchedHost>> {
+  return assembleHost(member, bootId, durable, createWatchers);
 }
 
 function createWatchers(parts: WatchedHost): Watchers {

@@ -27,6 +27,14 @@ import { routedHostHealth, sampledContainers } from './status/health.ts';
 import { releaseFormerMemberPins } from './tasks/formerPins.ts';
 import { markRunDir } from './tasks/markRunDir.ts';
 import type { WatchedHost } from './watchers.ts';
+import type { Agent } from '../contract/agent.ts';
+import { nameMethods } from '../ipam/methods.ts';
+import { createMethodContext } from '../member/operations/guard.ts';
+import { withPoolChoice } from './durable/choice.ts';
+import { durableMethods } from './durable/methods.ts';
+import { openDurableAddresses } from './durable/open.ts';
+import { createDurableTask, type DurableTask } from './durable/task.ts';
+import { containerMethods } from './methods.ts';
 
 /** The feature that serves containers. Codes: `state-kind`, `run-directory`, `bad-pool`. */
 export function containers(): FeatureSpec {
@@ -47,10 +55,32 @@ export class Containers implements Feature {
   host: WatchedHost | undefined;
   announcing: Announcing = {};
   readonly #parts: Parts;
+  readonly #durableTask: DurableTask;
 
   constructor(parts: Parts) {
     this.#parts = parts;
-    this.blocks = new ContainerBlocks(parts, () => this.host);
+    const durable = openDurableAddresses(parts, () => this.host, () => this.#durableTask.check());
+    this.#durableTask = createDurableTask(durable);
+    this.blocks = new ContainerBlocks(parts, () => this.host, durable);
+  }
+
+  /** Adds the methods for containers, and extends those for durable names to the pools of containers. */
+  methods(stopSignal: AbortSignal, earlier: Agent): Partial<Agent> {
+    const context = createMethodContext(this.#parts, stopSignal);
+    const currentHost = () => this.host;
+    const { departures, env, options, shell } = this.#parts;
+    const node = {
+      ...{ departures, env, options, shell },
+      durable: this.blocks.durable,
+      get host() {
+        return currentHost();
+      },
+      get pools() {
+        return currentHost()?.pools ?? [];
+      },
+    };
+    const perNode = withPoolChoice(node, durableMethods(node, this.#durableTask, stopSignal));
+    return { ...containerMethods(context, currentHost), ...nameMethods(context, earlier, perNode) };
   }
 
   /** Opens the run directory, if this member is to have one. */
@@ -61,7 +91,7 @@ export class Containers implements Feature {
     if (bootId.value === undefined) return ok(undefined);
     const { createHost } = await import('./createHost.ts');
     if (parts.shell.isStopped) return ok(undefined);
-    const created = await createHost(parts, bootId.value);
+    const created = await createHost(parts, bootId.value, this.blocks.durable);
     if (!created.ok) return created;
     if (parts.shell.isStopped) return ok(created.value.runDirectory.stop());
     this.host = created.value;
@@ -84,7 +114,7 @@ export class Containers implements Feature {
       afterReducer: [markRunDir(parts)],
     };
     const { afterReducer = [] } = tasks;
-    return { ...tasks, afterReducer: [...afterReducer, releaseFormerMemberPins(parts)] };
+    return { ...tasks, afterReducer: [...afterReducer, this.#durableTask, releaseFormerMemberPins(parts)] };
   }
 
   async close(reason: string | undefined): Promise<void> {
@@ -141,6 +171,7 @@ export class Containers implements Feature {
   }
 
   onIdle(): void {
+    this.#durableTask.check();
     this.host?.watchers.hints.check();
     this.host?.routes?.onIdle();
   }

@@ -6,7 +6,7 @@ import type { Routes, Tunnel } from '../network/agent/types.ts';
 import type { RouteProblem } from '../network/index.ts';
 import type { RouteMode } from '../network/modes/mode.ts';
 import type { FindingsStore } from './findings.ts';
-import type { RunDirectory } from './rundir/index.ts';
+import type { DurableAddresses, RunDirectory } from './rundir/index.ts';
 
 /** A member with a run directory. `WatchedHost` adds the tasks that watch it. */
 export interface Host extends Parts {
@@ -14,6 +14,7 @@ export interface Host extends Parts {
   /** The current pools for containers. An authority may change them at any time. */
   readonly pools: readonly Pool[];
   readonly runDirectory: RunDirectory;
+  readonly durable: DurableAddresses;
   readonly findings: FindingsStore;
   readonly poolFiles: PoolFiles;
   /**

@@ -13,47 +13,43 @@ import type {
 } from '../contract/addresses.ts';
 import type { Agent } from '../contract/agent.ts';
 import type { ForeignStatus } from '../contract/status.ts';
-import { durableOnlyPoolCounts } from '../ipam/names/sharedCounts.ts';
 import {
   findOwner,
-  listLocalAddresses,
   locateAddress,
-  showAddress,
-  showBlock,
 } from '../member/addresses/addressViews.ts';
-import { poolCounts } from '../member/addresses/localTotals.ts';
+import type { AddressReportMethods } from '../member/addresses/methods.ts';
 import { effectiveHeldAddresses } from '../member/addresses/unavailable.ts';
 import { isExcluded } from '../member/machine/poolAddresses.ts';
 import { type MethodContext, parseFlags, refuseStopped } from '../member/operations/guard.ts';
 import type { Parts } from '../member/runtime/parts.ts';
-import { rangeAddresses } from '../ranges/views.ts';
 import { detach } from '../support/bugs.ts';
 import { checkStrictOptions, type OptionSchemas, optional, required } from '../support/options.ts';
-import { runInTurns } from '../support/turns.ts';
 import { addressOptionSchemas, allocate as allocateOn } from './allocator/allocate.ts';
 import { release as releaseOn } from './allocator/allocations.ts';
 import { type AllocatorContext, nodeHost } from './allocator/context.ts';
 import type { HeldAddress } from './findings.ts';
 import type { Host } from './host.ts';
-import { addressLocation } from './locations.ts';
-import type { Watchers } from './watchers.ts';
+import { addressLocation, runLocation } from './locations.ts';
+import { drainAddTimings } from './rundir/addTimings.ts';
+import type { WatchedHost, Watchers } from './watchers.ts';
 
-/** Creates the agent's methods for addresses. */
-export function addressMethods({ parts, stopSignal, guard }: MethodContext): AddressMethods {
-  const { ranges } = parts;
-  const runDirectory = parts.host?.runDirectory;
+/** Creates the agent's methods for the addresses of containers. A member may get its host while it runs. */
+export function containerMethods(
+  { parts, stopSignal, guard }: MethodContext,
+  currentHost: () => WatchedHost | undefined,
+): Omit<AddressMethods, keyof AddressReportMethods> & Pick<Agent, 'takeAdds'> {
+  const runDirectory = currentHost()?.runDirectory;
   const guardedRelease = guard(
-    (_, address: string, isForced?: boolean) => releaseAddress(parts, address, isForced),
+    (_, address: string, isForced?: boolean) => releaseAddress(parts, currentHost(), address, isForced),
     { address: required.string, force: optional.boolean },
   );
   return {
-    addresses: () => (ranges ? rangeAddresses(ranges) : (runDirectory?.addresses() ?? [])),
-    listAddresses: () => listLocalAddresses(parts),
+    addresses: () => runDirectory?.addresses() ?? [],
     podUse: async () => runDirectory?.podUse() ?? [],
-    poolCounts: async () => [
-      ...(await runInTurns(poolCounts(parts))),
-      ...(await durableOnlyPoolCounts(parts)),
-    ],
+    takeAdds() {
+      const host = currentHost();
+      return host ? drainAddTimings(runLocation(host)) : [];
+    },
     async collectGarbage(options?: unknown) {
       const { dryRun = false } = must(
         parseFlags<{ dryRun?: boolean }>([options], { dryRun: optional.boolean }),
@@ -71,25 +67,23 @@ export function addressMethods({ parts, stopSignal, guard }: MethodContext): Add
       if (!result.ok) return result;
       return runDirectory?.loss.accept(result.value.ignoreBlind) ?? ok({ lost: [] });
     },
-    showAddress: guard(showAddress, { address: required.string }),
-    showBlock: guard(showBlock, { block: required.string }),
     releaseAddress(address: string, options?: unknown) {
       const result = parseFlags<{ force?: boolean }>([options], { force: optional.boolean });
       return result.ok ? guardedRelease(address, result.value.force) : result;
     },
-    dropName: guard(dropStickyName, { address: required.string }),
+    dropName: guard((_, address: string) => dropStickyName(parts, currentHost()?.pools ?? [], address), { address: required.string }),
     allocate: async (request) => {
       if (stopSignal.aborted) return refuseStopped();
-      const result = await allocate(parts, request, stopSignal);
+      const result = await allocate(parts, currentHost(), request, stopSignal);
       return stopSignal.aborted && !result.ok ? refuseStopped() : result;
     },
     // A release needs only the run directory, so it also works after the agent has stopped.
-    release: (request) => release(parts, request),
+    release: (request) => release(currentHost(), request),
   };
 }
 
 /** Releases an address on this node. Refusals: `address`, `unknown`, and those of `releaseAllocation`. */
-function releaseAddress(parts: Parts, text: string, isForced = false): Result<ReleaseReport> {
+function releaseAddress(parts: Parts, host: WatchedHost | undefined, text: string, isForced = false): Result<ReleaseReport> {
   const located = locateAddress(parts, text);
   if (!located.ok) return located;
   const { address, pool } = located.value;
@@ -99,7 +93,6 @@ function releaseAddress(parts: Parts, text: string, isForced = false): Result<Re
       `Pool ${pool.name} has only durable addresses. Release the name with "hedgerow addr rm NAME".`,
     );
   if (pool !== undefined) {
-    const { host } = parts;
     if (host === undefined) return refuse('free', 'This agent serves no containers.');
     const { watchers } = host;
     const released = host.runDirectory.release(addressLocation(pool, address), isForced);
@@ -120,7 +113,7 @@ function releaseAddress(parts: Parts, text: string, isForced = false): Result<Re
     const ownerHint = `${owner.prefix} belongs to ${owner.name || owner.member}: run the command on that host`;
     return refuse('free', `${released.error.message} ${ownerHint}.`);
   }
-  const pools = parts.pools.map(({ name, prefix }) => `${name} (${prefix})`).join(', ');
+  const pools = (host?.pools ?? []).map(({ name, prefix }) => `${name} (${prefix})`).join(', ');
   return refuse(
     'unknown',
     `${formatAddress(address)} is not in any pool. Available pools: ${pools}.`,
@@ -206,7 +199,8 @@ function releaseForeignAddress(
 
 /** Stops keeping an address for its sticky name. Refusals: `address`, `not-kept`. */
 function dropStickyName(
-  { pools, shell }: Pick<Parts, 'pools' | 'shell'>,
+  { shell }: Pick<Parts, 'shell'>,
+  pools: readonly Pool[],
   text: string,
 ): Result<DroppedName> {
   const parsed = parseAddress(text);
@@ -244,7 +238,8 @@ const containerOptionSchemas = {
 
 /** See `Agent.allocate`. `stopSignal`: aborted when the agent stops. */
 async function allocate(
-  parts: Pick<Parts, 'env' | 'host'>,
+  parts: Pick<Parts, 'env'>,
+  host: WatchedHost | undefined,
   options: AllocateRequest,
   stopSignal: AbortSignal,
 ): ReturnType<Agent['allocate']> {
@@ -256,12 +251,12 @@ async function allocate(
       'unknown-pool',
       `Pool ${pool} has durable=only, so it serves no containers. Use \`allocateDurable\`.`,
     );
-  if (parts.host === undefined)
+  if (host === undefined)
     return refuse(
       'unknown-pool',
       `This agent has no run directory, so it serves only durable=only pools, and ${pool} is none of them.`,
     );
-  const allocated = await allocateOn(allocatorContext(parts.host, request.attachment), {
+  const allocated = await allocateOn(allocatorContext(host, request.attachment), {
     ...request,
     pools: [pool],
     signal: AbortSignal.any([signal, stopSignal]),
@@ -275,7 +270,7 @@ async function allocate(
 
 /** See `Agent.release`. */
 function release(
-  { host }: Parts,
+  host: WatchedHost | undefined,
   request: Parameters<Agent['release']>[0],
 ): ReturnType<Agent['release']> {
   const checked = checkStrictOptions(request, { attachment: required.stringOrObject });

@@ -14,6 +14,12 @@ import type {
 } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { Condition } from '@hedgerow/core/internal/diagnostics';
+import type {
+  DurableBinding,
+  DurableChange,
+  Estate,
+  Holding,
+} from '@hedgerow/core/internal/estate';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Agent } from '../contract/agent.ts';
 import type { Status } from '../contract/status.ts';
@@ -33,6 +39,8 @@ export interface Feature {
   prepare?(): Promise<void>;
   /** Its background work, which the member starts and stops. */
   tasks?(): FeatureTasks;
+  /** Refuses a `leave` before the member changes anything. */
+  checkLeave?(): Result<void>;
   /** The member has left the cluster, now or before this start. */
   onLeft?(): Promise<void>;
   /** The reducer has stopped. `reason` says why, if the member cannot run as it is. */
@@ -136,6 +144,10 @@ export interface BlockUser {
   readonly kind: MemberKind;
   /** True if a program in this process waits for the blocks. The member then dials and announces sooner, and reports its status later. */
   readonly isAwaited?: boolean;
+  /** The durable addresses in the member's blocks, if this feature allocates any. */
+  readonly durable?: DurableBindings;
+  /** Replaces the member's own rules for the pools that are added or changed on it. */
+  readonly poolRules?: PoolRules;
   /** Looks for addresses that are live without an allocation. The member waits for it before it listens, grants space or leaves. Undefined if there is nothing to scan. */
   scan(mayReuse?: boolean): Promise<void> | undefined;
   /** The blocks that an earlier start left open. */
@@ -152,6 +164,32 @@ export interface BlockUser {
   countFree(pool: string, excluded: readonly Cidr[], block?: Cidr): readonly BlockStock[];
   /** Closes the blocks of a member that has left. Returns `reason`, with what is still in use. */
   closeAll(reason: string): Result<string>;
+}
+
+/** The durable addresses that the member's register stores. The keys of `bound` and `pending` come from `durableId`. */
+export interface DurableBindings {
+  /** The bindings that are on this node's disk. */
+  readonly bound: ReadonlyMap<string, DurableBinding>;
+  /** The changes that are not on disk yet. */
+  readonly pending: ReadonlyMap<string, DurableChange>;
+  /** The blocks that have bindings, by prefix. */
+  readonly blocks: ReadonlyMap<string, Holding>;
+  /** Loads what earlier starts left. The member calls it once, before it records this start. */
+  load(estate: Estate): Result<void>;
+  /** The member calls it after each write of the register, before the reducer learns of that write. */
+  onRegisterStored(estate: Estate): void;
+  /** Starts to release all bindings, for a `leave`. */
+  releaseAll(): void;
+}
+
+/** How a feature reads the pools that are added or changed on its member. */
+export interface PoolRules {
+  /** True if a pool with large blocks needs no feature level of its own. */
+  readonly allowsLargeBlocks: boolean;
+  /** Parses a new pool, with the feature's defaults. */
+  parse(text: string): Result<Pool>;
+  /** Refuses the `KEY=VALUE` settings that the feature cannot honour. */
+  checkSettings(settings: readonly string[]): Result<void>;
 }
 
 /** Opens no block, and has no allocators. */

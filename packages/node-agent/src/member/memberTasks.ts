@@ -1,6 +1,5 @@
 /** The tasks of every kind of agent, and the order in which all tasks start and stop. */
 
-import { createDurableTask } from '../containers/durable/task.ts';
 import { watchDuplicates } from './addresses/watchDuplicates.ts';
 import type { Parts } from './runtime/parts.ts';
 import type { Task, Tasks } from './runtime/tasks.ts';
@@ -23,11 +22,10 @@ export function memberTasks(parts: Parts): Tasks {
     statusPublisher: createStatusPublisher(parts),
     copies: watchClonesAndCopies(parts),
     draining: createDrainTask(parts),
-    durable: createDurableTask(parts),
   };
   return {
     ...baseTasks,
-    requests: answerRequests(parts, baseTasks),
+    requests: answerRequests(parts),
     effects: runEffects(parts, baseTasks),
     contacts: maintainContacts(parts),
     duplicates: watchDuplicates(parts, baseTasks),
@@ -42,7 +40,6 @@ export function startTasks(parts: Parts, startReducer: () => void): () => void {
     ...ofFeatures.flatMap(({ beforeReducer = [] }) => beforeReducer),
     tasks.statusPublisher,
     tasks.requests,
-    tasks.durable,
     tasks.effects,
     { start: startReducer },
     ...ofFeatures.flatMap(({ afterReducer = [] }) => afterReducer),

@@ -1,11 +1,12 @@
 /** Hands the member's blocks to a program, as its ranges. */
-import { ok } from '@hedgerow/core';
+import { ok, refuse } from '@hedgerow/core';
 import { type Feature, noBlockUser } from '../member/feature.ts';
 import { rangePools } from '../member/runtime/poolKinds.ts';
 import type { FeatureSpec } from '../member/startMember.ts';
 import { OwnRanges } from './ownRanges.ts';
+import { rangePoolRules } from './poolRules.ts';
 import { markPeerState } from './stateKind.ts';
-import { withRangeUsage } from './views.ts';
+import { rangeAddresses, withRangeUsage } from './views.ts';
 
 /** The feature of a peer, which publishes `value`, a JSON text. Codes: `state-kind`, `state-damaged`. */
 export function ranges(value: string | undefined): FeatureSpec {
@@ -28,12 +29,27 @@ function rangesFeature(own: OwnRanges): Feature {
       kind: 'peer',
       isAwaited: true,
       isSyncedLater: (marks) => own.isSyncedLater(marks),
+      poolRules: rangePoolRules,
       perform(effect) {
         const { pool, prefix } = effect;
         const type = own.outcomeOf(effect);
         if (type) queueMicrotask(() => own.node.shell.dispatch({ type, pool, prefix }));
       },
     },
+    checkLeave: () =>
+      own.chosen.length === 0
+        ? ok(undefined)
+        : refuse(
+            'ranges',
+            'The program of this peer may still use its ranges. Call leave() on the handle of openRanges.',
+          ),
+    // The metrics and `doctor` read these on every member.
+    methods: () => ({
+      addresses: () => rangeAddresses(own),
+      podUse: async () => [],
+      takeAdds: () => [],
+      aboutLoss: async () => ({ lost: [] }),
+    }),
     close: () => own.notify(),
     disconnected: (peer) => own.transfers.disconnected(peer),
     sent: (to, message) => own.transfers.sent(to, message),

@@ -10,8 +10,9 @@ import {
 } from '@hedgerow/core/internal/pool';
 import { withPeerCode } from '../library/errors.ts';
 import { changeableSettings, type PoolKind } from '../library/poolSpecs.ts';
-import { checkRangeSettings, rangePools } from '../member/runtime/poolKinds.ts';
+import { rangePools } from '../member/runtime/poolKinds.ts';
 import type { Peer } from './peer.ts';
+import { checkRangeSettings } from './poolRules.ts';
 
 /** The pools of `openRanges`, whose `subnet` defaults to `block`. */
 export const rangePoolKind: PoolKind = {

@@ -6,15 +6,15 @@ import { durableNetwork } from '@hedgerow/core/internal/claims';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { DurableRequest } from '../../contract/durable.ts';
 import { adoptAdvice, needsAdoption } from '../../ipam/names/adoption.ts';
-import { type PoolSources, unavailableOnNode } from '../../member/addresses/localPools.ts';
-import type { Parts } from '../../member/runtime/parts.ts';
+import { unavailableOnNode } from '../../member/addresses/localPools.ts';
 import { nameToLabel } from '../../support/holderNames.ts';
 import { allocate } from '../allocator/allocate.ts';
 import { type AllocatorContext, nodeHost } from '../allocator/context.ts';
 import { runLocation } from '../locations.ts';
+import type { WatchedHost } from '../watchers.ts';
 
 /** The parts that `claimAddress` needs. */
-export type ClaimDeps = PoolSources & Pick<Parts, 'host'>;
+export type ClaimDeps = { readonly host: WatchedHost | undefined };
 
 /** Claims an address of `pool` for the allocation `id`. A refusal names the pool, so that the caller can try its fallback. */
 export async function claimAddress(
@@ -38,13 +38,13 @@ export async function claimAddress(
   const allocateAddress = () =>
     allocate(context, { ...request, attachment: id, pod: nameToLabel(name), pools: [pool.name] });
   const requested = parseAddress(request.requested?.[0] ?? '');
-  const allocated = await (adopt && requested.ok && isBlockWithheld(parts, pool, requested.value)
+  const allocated = await (adopt && requested.ok && isBlockWithheld(host, pool, requested.value)
     ? host.poolFiles.whileAdopting(requested.value, allocateAddress)
     : allocateAddress());
   if (allocated.ok) return parseAddress(allocated.value[0]?.address ?? '');
   const { code, message } = allocated.error;
   const mayAdopt =
-    !adopt && requested.ok && needsAdoption(pool, unavailableOnNode(parts, pool), requested.value);
+    !adopt && requested.ok && needsAdoption(pool, unavailableOnNode(host, pool), requested.value);
   return {
     ok: false,
     error: { code, message: mayAdopt ? `${message}. ${adoptAdvice}` : message, pool: pool.name },
@@ -52,7 +52,7 @@ export async function claimAddress(
 }
 
 /** True if devices use every address of this address's block. The reducer does not open such a block. */
-function isBlockWithheld({ shell }: ClaimDeps, pool: Pool, address: Address): boolean {
+function isBlockWithheld({ shell }: WatchedHost, pool: Pool, address: Address): boolean {
   const withheld = shell.state.withheld?.get(pool.name) ?? [];
   return withheld.some((prefix) => prefix.length <= pool.blockLength && contains(prefix, address));
 }

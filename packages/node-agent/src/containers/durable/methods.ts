@@ -23,9 +23,8 @@ import type {
   DurableRequest,
   DurableSelector,
 } from '../../contract/durable.ts';
-import { type MethodContext, refuseStopped } from '../../member/operations/guard.ts';
+import { refuseStopped } from '../../member/operations/guard.ts';
 import type { Parts } from '../../member/runtime/parts.ts';
-import type { Tasks } from '../../member/runtime/tasks.ts';
 import { checkHolderName, nameToLabel } from '../../support/holderNames.ts';
 import {
   checkStrictOptions,
@@ -38,19 +37,22 @@ import { addressOptionSchemas } from '../allocator/allocate.ts';
 import { allocationOf } from '../allocator/context.ts';
 import { addressLocation } from '../locations.ts';
 import { type ClaimDeps, claimAddress } from './claim.ts';
+import type { DurableAddresses } from '../rundir/durable.ts';
+import type { DurableTask } from './task.ts';
 
 type Dependencies = ClaimDeps &
-  Pick<Parts, 'host' | 'departures' | 'durable' | 'env' | 'options' | 'pools' | 'shell'>;
-
-/** The tasks that these operations call. */
-type TaskDependencies = Pick<Tasks, 'durable'>;
+  Pick<Parts, 'departures' | 'env' | 'shell'> & {
+    readonly durable: DurableAddresses;
+    /** The pools of the host's containers. */
+    readonly pools: readonly Pool[];
+  };
 
 type DurableOutcome = Promise<Result<readonly DurableAllocation[]>>;
 
 /** The context of one durable operation. `waitUntil` waits for a condition, and resolves to false on a timeout. */
 interface CallContext {
   readonly parts: Dependencies;
-  readonly tasks: TaskDependencies;
+  readonly task: DurableTask;
   readonly signal: AbortSignal;
   waitUntil(condition: () => boolean, minWaitMs?: number): Promise<boolean>;
 }
@@ -89,8 +91,9 @@ const unconfirmedMessage =
 
 /** Creates the agent's methods for durable allocations. */
 export function durableMethods(
-  { parts, stopSignal }: MethodContext,
-  tasks: TaskDependencies,
+  parts: Dependencies,
+  task: DurableTask,
+  stopSignal: AbortSignal,
 ): DurableMethods {
   async function run(
     work: (call: CallContext) => DurableOutcome,
@@ -102,8 +105,8 @@ export function durableMethods(
     if (waitMs < 0) return refuse('bad-option', `\`waitMs\` must be 0 or more, not ${waitMs}.`);
     const signal = AbortSignal.any([callerSignal, stopSignal]);
     const waitUntil: CallContext['waitUntil'] = (condition, minWaitMs = 0) =>
-      tasks.durable.until(condition, Math.max(waitMs, minWaitMs), signal);
-    const outcome = await work({ parts, tasks, signal, waitUntil });
+      task.until(condition, Math.max(waitMs, minWaitMs), signal);
+    const outcome = await work({ parts, task, signal, waitUntil });
     if (outcome.ok || !signal.aborted) return outcome;
     if (stopSignal.aborted) return refuseStopped();
     return outcome.error.code === 'not-ready'
@@ -193,7 +196,7 @@ function forgetForeignMachines(
 
 /** Runs `work` once the register is confirmed, and no other call or write concerns these allocations. */
 async function runExclusively(
-  { parts, tasks, waitUntil }: CallContext,
+  { parts, task, waitUntil }: CallContext,
   ids: readonly string[],
   isPossible: () => boolean,
   work: () => DurableOutcome,
@@ -220,7 +223,7 @@ async function runExclusively(
       durable.claimingIds.delete(id);
       durable.recheck(id);
     }
-    tasks.durable.check();
+    task.check();
   }
 }
 

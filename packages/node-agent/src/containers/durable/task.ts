@@ -1,10 +1,19 @@
 /** Drives the changes of durable addresses, and wakes the calls that wait for them. */
 
-import type { Parts } from '../../member/runtime/parts.ts';
-import type { Tasks } from '../../member/runtime/tasks.ts';
+import type { Task } from '../../member/runtime/tasks.ts';
 import { oncePerTurn } from '../../support/turns.ts';
+import type { DurableAddresses } from '../rundir/durable.ts';
 
-export function createDurableTask({ durable }: Parts): Tasks['durable'] {
+/** The task that drives the changes. */
+export interface DurableTask extends Task {
+  /** Advances the changes of durable allocations. Call it after each reducer step, and after queuing a change. */
+  check(): void;
+  /** Resolves with true once the condition holds, or with false after `waitMs` or when the signal aborts. */
+  until(condition: () => boolean, waitMs: number, signal: AbortSignal): Promise<boolean>;
+}
+
+/** Creates the task. It needs no start. */
+export function createDurableTask(durable: DurableAddresses): DurableTask {
   const waiters = new Set<() => void>();
   let isStopped = false;
   let retry: NodeJS.Timeout | undefined;
@@ -15,7 +24,7 @@ export function createDurableTask({ durable }: Parts): Tasks['durable'] {
     if (durable.isWaiting) retry = setTimeout(check, 500);
     for (const wake of waiters) wake();
   });
-  const waitUntil: Tasks['durable']['until'] = (condition, waitMs, signal) =>
+  const waitUntil: DurableTask['until'] = (condition, waitMs, signal) =>
     new Promise((resolve) => {
       let isTimedOut = false;
       const timer = setTimeout(

@@ -62,6 +62,8 @@ interface Context {
   readonly hasEnded: () => boolean;
   /** A monotonic clock, in milliseconds. */
   readonly nowMs: () => number;
+  /** Requests a call of `reconcileSlice`. */
+  readonly wake?: () => void;
   readonly onDuplicate?: (message: string) => void;
   readonly log?: (fields: object, message: string) => void;
   readonly onLost?: (message: string) => void;
@@ -278,6 +280,12 @@ export class DurableAddresses {
   queueChange(kind: DurableChange['kind'], binding: DurableBinding): void {
     if (kind === 'unbindDurable') this.#possiblyLost.delete(durableId(binding));
     this.#pending.set(durableId(binding), { ...binding, kind });
+  }
+
+  /** Queues the release of every binding. */
+  releaseAll(): void {
+    for (const binding of this.#bindings.values()) this.queueChange('unbindDurable', binding);
+    this.#context.wake?.();
   }
 
   /** Schedules a comparison of an allocation's claims with the register, which the next call of `reconcileSlice` begins. */

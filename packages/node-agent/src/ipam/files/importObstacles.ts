@@ -76,11 +76,11 @@ async function checkCapacity(
       );
   }
   const ordinaryAdditions = additions.filter(({ pool }) => !pool.durable);
-  const blocks = new Set(parts.durable.blocks.keys());
+  const blocks = new Set(parts.blocks.durable?.blocks.keys());
   await eachInTurns(ordinaryAdditions, ({ pool, parsed }) =>
     blocks.add(formatPrefix(addressLocation(pool, parsed).block)),
   );
-  const total = parts.durable.bound.size + ordinaryAdditions.length;
+  const total = (parts.blocks.durable?.bound.size ?? 0) + ordinaryAdditions.length;
   if (ordinaryAdditions.length > 0 && (total > maxDurableAddresses || blocks.size >= maxHoldings))
     return refuse(
       'limit',

@@ -26,7 +26,7 @@ import { type Counts, localTotals } from './localTotals.ts';
 /** The parts that asking and answering a query use. */
 export type QueryParts = Pick<
   Parts,
-  | 'durable'
+  | 'blocks'
   | 'env'
   | 'host'
   | 'audience'

@@ -26,13 +26,12 @@ import type { PoolCounts } from '../../contract/addresses.ts';
 import type { OwnRanges } from '../../ranges/ownRanges.ts';
 import { allocatableIn } from '../../ranges/views.ts';
 import type { Steps } from '../../support/turns.ts';
-import type { Parts } from '../runtime/parts.ts';
 import { rangePools } from '../runtime/poolKinds.ts';
 import { stickyRemainingMs, type ViewSources } from './addressViews.ts';
 import { unavailableOnNode } from './localPools.ts';
 import { categoryOf, causesAt, mergedPrefixes, type UnavailablePrefix } from './unavailable.ts';
 
-type Sources = ViewSources & Pick<Parts, 'durable'>;
+type Sources = ViewSources;
 
 /** The states of an allocatable address. */
 export const addressStates = ['inUse', 'kept', 'cooldown', 'heldDown', 'withheld', 'free'] as const;

@@ -75,8 +75,7 @@ function node(gone: readonly string[] = []) {
     blocks: noBlockUser,
     departures: { forgets: new Map(), leaveState: 'no' },
     sharedNames: { status: () => undefined, leave: (proceed?: () => void) => proceed?.() },
-    durable: { bound: new Map(), pending: new Map() },
-    tasks: { durable: { check: () => undefined }, kernel: { check: async () => undefined } },
+    tasks: { kernel: { check: async () => undefined } },
     log: { info: () => {} },
     register,
     pools: [{ name: 'default' }],
@@ -145,10 +144,10 @@ describe('a forget', () => {
 describe('leaving', () => {
   it('is refused for the last member, and in quarantine', () => {
     const alone = node(['Kb']);
-    expect(leave(alone.parts, alone.parts.tasks)).toMatchObject({ error: { code: 'alone' } });
+    expect(leave(alone.parts)).toMatchObject({ error: { code: 'alone' } });
     const suspect = node();
     Object.assign(suspect.parts.shell.state, { quarantined: true });
-    expect(leave(suspect.parts, suspect.parts.tasks)).toMatchObject({
+    expect(leave(suspect.parts)).toMatchObject({
       error: { code: 'quarantined' },
     });
     expect([...alone.told, ...suspect.told]).toEqual([]);
@@ -189,7 +188,7 @@ describe('leaving', () => {
       /has not left: .* forgotten by birch.* 3 addresses are still/,
     );
     expect(leaveReport(parts)).toEqual({ state: 'quarantined', waiting: [], message: why });
-    expect(leave(parts, parts.tasks)).toMatchObject({
+    expect(leave(parts)).toMatchObject({
       error: { code: 'quarantined', message: why },
     });
   });

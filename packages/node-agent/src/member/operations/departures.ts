@@ -35,9 +35,9 @@ import { detach } from '../../support/bugs.ts';
 import { checkOptionNames, checkStrictOptions, optional, required } from '../../support/options.ts';
 import { formatList, plural, shortId } from '../../support/text.ts';
 import { alarmFor } from '../audience.ts';
+import type { DurableBindings } from '../feature.ts';
 import type { ForgottenEvent, Parts } from '../runtime/parts.ts';
 import { durablePools } from '../runtime/poolKinds.ts';
-import type { Tasks } from '../runtime/tasks.ts';
 import { reportedSize } from '../status/mapReport.ts';
 import { queryKind } from '../status/memberKind.ts';
 import { msSinceContact, namedMember } from '../status/peers.ts';
@@ -49,10 +49,7 @@ import { type MethodContext, parseFlags } from './guard.ts';
 
 /** The parts that `forget` and `leave` use. */
 export type DepartureDeps = StatusSources &
-  Pick<Parts, 'departures' | 'durable' | 'events' | 'log' | 'ranges'>;
-
-/** The tasks that `leave` calls. */
-export type LeaveTasks = Pick<Tasks, 'durable'>;
+  Pick<Parts, 'blocks' | 'departures' | 'events' | 'features' | 'log'>;
 
 const missingOrdersMessage =
   'forget: `unsafe` needs `orders`, because only an authority may force-forget a host. Nothing was changed. Sign an order for each lost host with `signGiveUp` of @hedgerow/core/entries.';
@@ -66,10 +63,7 @@ const forgetOptionSchemas = {
 } as const;
 
 /** Creates the agent's methods for `forget` and `leave`. */
-export function departureMethods(
-  { parts, guard }: MethodContext,
-  tasks: LeaveTasks,
-): DepartureMethods {
+export function departureMethods({ parts, guard }: MethodContext): DepartureMethods {
   const guardedForget = guard(forget, { member: required.string, ...forgetOptionSchemas });
   return {
     planRemoval: guard(planRemoval, { request: optional.object }),
@@ -84,9 +78,7 @@ export function departureMethods(
       if (!unsafeCheck.ok) return unsafeCheck;
       return guardedForget(member, now, unsafe, order, releaseDurable, isRetry);
     },
-    leave: guard((node: DepartureDeps, options?: LeaveOptions) => leave(node, tasks, options), {
-      options: optional.object,
-    }),
+    leave: guard(leave, { options: optional.object }),
     orderLeave: guard(orderLeave, { member: required.string, order: optional.object }),
     leaving: () => leaveReport(parts),
   };
@@ -271,24 +263,17 @@ function revokedContactFields(
 }
 
 /** See `Agent.leave`. */
-export function leave(
-  parts: DepartureDeps,
-  tasks: LeaveTasks,
-  options: LeaveOptions = {},
-): Result<LeaveReport> {
+export function leave(parts: DepartureDeps, options: LeaveOptions = {}): Result<LeaveReport> {
   const optionsCheck = checkStrictOptions(options, { releaseDurable: optional.number });
   if (!optionsCheck.ok) return optionsCheck;
-  if (parts.ranges?.chosen.length)
-    return refuse(
-      'ranges',
-      'The program of this peer may still use its ranges. Call leave() on the handle of openRanges.',
-    );
+  for (const feature of parts.features) {
+    const featureCheck = feature.checkLeave?.();
+    if (featureCheck?.ok === false) return featureCheck;
+  }
   cancelLeaveIfLastMember(parts);
   const { shell, state, departures } = parts;
-  const { bound, pending } = parts.durable;
-  const ownCount = [...new Set([...bound.keys(), ...pending.keys()])].filter(
-    (id) => pending.get(id)?.kind !== 'unbindDurable',
-  ).length;
+  const { durable } = parts.blocks;
+  const ownCount = durable ? remainingCount(durable) : 0;
   // The last member also counts the names of `durable=only` pools, because they are lost when it leaves.
   const count = ownCount + (isAlone(parts) ? sharedNameCount(parts) : 0);
   const mustRelease = count > 0 && (Boolean(options.releaseDurable) || isAlone(parts));
@@ -298,7 +283,7 @@ export function leave(
   // cluster, which would lose those addresses without a confirmation.
   if (isAlone(parts)) return refusal('alone', 'leave', {});
   if (shell.state.quarantined) return refuse('quarantined', quarantineMessage(parts));
-  if (mustRelease && (pending.size > 0 || !mayChangeDurable(shell.state)))
+  if (mustRelease && (durable?.pending.size || !mayChangeDurable(shell.state)))
     return refuse(
       'durable',
       'The durable addresses of this host are changing or unconfirmed. Nothing was changed; try again.',
@@ -309,14 +294,16 @@ export function leave(
     });
     if (!noteResult.ok) return noteResult;
     departures.leaveState = 'leaving';
-    detach(
-      Promise.resolve(parts.host?.watchers.kernel.check()).then(() => handOverVoteAndSpace(parts)),
-    );
+    detach(Promise.resolve(parts.blocks.scan()).then(() => handOverVoteAndSpace(parts)));
   }
-  if (mustRelease)
-    for (const binding of bound.values()) parts.durable.queueChange('unbindDurable', binding);
-  tasks.durable.check();
+  if (mustRelease) durable?.releaseAll();
   return ok(leaveReport(parts));
+}
+
+/** How many durable addresses this node has once its pending changes are stored. */
+function remainingCount({ bound, pending }: DurableBindings): number {
+  const ids = new Set([...bound.keys(), ...pending.keys()]);
+  return [...ids].filter((id) => pending.get(id)?.kind !== 'unbindDurable').length;
 }
 
 function sharedNameCount(parts: DepartureDeps): number {
@@ -404,7 +391,7 @@ const leaveBlockingCodes: ReadonlySet<string> = new Set([
 /** See `Agent.leaving`. */
 export function leaveReport(parts: DepartureDeps): LeaveReport {
   const { leaveState } = parts.departures;
-  const durableField = parts.durable.bound.size > 0 &&
+  const durableField = Boolean(parts.blocks.durable?.bound.size) &&
     !isAlone(parts) && { keepsDurable: true as const };
   if (leaveState !== 'leaving') return { state: leaveState, waiting: [], ...durableField };
   if (parts.shell.state.quarantined)
@@ -507,7 +494,7 @@ async function orderLeave(
 }
 
 /** Handles an order to leave. Ignores one that has an unauthorized signer, or names another node. */
-export function handleLeaveOrder(parts: DepartureDeps, tasks: LeaveTasks, bytes: Uint8Array): void {
+export function handleLeaveOrder(parts: DepartureDeps, bytes: Uint8Array): void {
   const { state, log } = parts;
   const signature = bytes.subarray(0, signatureBytes);
   const order = { by: Buffer.from(bytes.subarray(signatureBytes)).toString(), signature };
@@ -515,7 +502,7 @@ export function handleLeaveOrder(parts: DepartureDeps, tasks: LeaveTasks, bytes:
   if (!isLeaveOrdered(network, orderVerifier(parts), state.key.member, order)) {
     return log.warn({ by: order.by }, 'ignored a leave order from an unauthorized sender');
   }
-  const startResult = leave(parts, tasks);
+  const startResult = leave(parts);
   if (startResult.ok) log.info({ by: order.by }, 'this host was ordered to leave');
   else
     log.warn(

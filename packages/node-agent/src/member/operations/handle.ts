@@ -1,12 +1,8 @@
 /** Assembles the public `Agent` from the methods in this folder, and adds the methods for its life cycle. */
 
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { durableMethods } from '../../containers/durable/methods.ts';
-import { addressMethods } from '../../containers/methods.ts';
 import type { Agent } from '../../contract/agent.ts';
-import { durableFileMethods } from '../../ipam/files/methods.ts';
-import { withPoolChoice } from '../../ipam/names/durableChoice.ts';
-import { withDurableOnlyPools } from '../../ipam/names/durableRouting.ts';
+import { nameMethods } from '../../ipam/methods.ts';
 import { migrationMethods } from '../../migration/methods.ts';
 import { checkStrictOptions, optional } from '../../support/options.ts';
 import { clusterViewMethods } from '../addresses/clusterView.ts';
@@ -24,6 +20,7 @@ import { poolMethods } from './pools.ts';
 import { reconnectMethods } from './reconnect.ts';
 import { statusMethods } from './status.ts';
 import { tokenMethods } from './tokens.ts';
+import { addressReportMethods } from '../addresses/methods.ts';
 
 /** What `createAgent` returns. */
 export function agentHandle(
@@ -40,17 +37,14 @@ export function agentHandle(
     return stopping;
   };
   const clusterView = clusterViewMethods(context, parts.tasks);
-  const perNodeMethods = withPoolChoice(parts, durableMethods(context, parts.tasks));
-  const allDurableMethods = withDurableOnlyPools(context, perNodeMethods);
-  const agent: Agent = {
+  const ownMethods: Partial<Agent> = {
     member: parts.state.key.member,
     network: parts.state.store.identity.network,
     listening: parts.transport.addresses(),
     ...statusMethods(context),
-    ...addressMethods(context),
+    ...addressReportMethods(context),
     ...clusterView,
-    ...allDurableMethods,
-    ...durableFileMethods(context, { ...allDurableMethods, ...clusterView }),
+    ...nameMethods(context, clusterView),
     ...tokenMethods(context),
     ...reconnectMethods(context, parts.tasks),
     ...memberMethods(context),
@@ -60,7 +54,7 @@ export function agentHandle(
     ...disputeMethods(context),
     ...checkpointMethods(context),
     ...drainMethods(context),
-    ...departureMethods(context, parts.tasks),
+    ...departureMethods(context),
     untilReady: async (options = {}) => {
       const optionsCheck = checkStrictOptions(options, { signal: optional.signal });
       return optionsCheck.ok
@@ -72,6 +66,8 @@ export function agentHandle(
     stop: stopOnce,
     [Symbol.asyncDispose]: stopOnce,
   };
+  // The features add the remaining methods. An entry point exposes only those that its features have.
+  const agent = ownMethods as Agent;
   for (const feature of parts.features)
     Object.assign(agent, feature.methods?.(stopController.signal, { ...agent }));
   return agent;

@@ -14,7 +14,7 @@ import { formatList, nameOrId } from '../../support/text.ts';
 import { checkLevelRequest, membersBelowLevel } from '../admission/levels.ts';
 import type { Parts } from '../runtime/parts.ts';
 
-type Dependencies = Pick<Parts, 'env' | 'audience' | 'ranges' | 'shell' | 'state' | 'transport'>;
+type Dependencies = Pick<Parts, 'env' | 'audience' | 'shell' | 'state' | 'transport'>;
 
 /** The first version of the direct protocol whose agents can announce the level. */
 const firstCapableProtocol = 17;
@@ -23,9 +23,9 @@ const levelWaitMs = 120_000;
 const pollMs = 50;
 const maxMembersInMessage = 20;
 
-/** True if adding this pool on this node needs the level. The pools of a peer need only level 7. */
-export function needsLargeRangesLevel({ ranges }: Pick<Parts, 'ranges'>, pool: Pool): boolean {
-  return ranges === undefined && hasLargeBlocks(pool);
+/** True if adding this pool on this node needs the level. */
+export function needsLargeRangesLevel({ blocks }: Pick<Parts, 'blocks'>, pool: Pool): boolean {
+  return !blocks.poolRules?.allowsLargeBlocks && hasLargeBlocks(pool);
 }
 
 /** Refuses the pool while a member may be unable to announce the level. Codes: `too-old`, `version-unknown`. */

@@ -39,7 +39,6 @@ import {
   type PropertyName,
   parseNewPools,
   parseProperties,
-  parseRangePool,
   poolProperties,
   servesZone,
   specifiesBlockLength,
@@ -63,7 +62,7 @@ import { checkFeatureLevel } from '../admission/levels.ts';
 import { checkPoolFitsKinds } from '../admission/mixedKinds.ts';
 import { isAllocatable } from '../machine/poolAddresses.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { allPools, checkRangeSettings } from '../runtime/poolKinds.ts';
+import { allPools } from '../runtime/poolKinds.ts';
 import { emptyZonesField, outsideZoneField, zoneChangeWarnings } from '../status/zones.ts';
 import type { MethodContext } from './guard.ts';
 import {
@@ -75,7 +74,7 @@ import { checkAuthority } from './members.ts';
 
 type Dependencies = Pick<
   Parts,
-  'env' | 'genesis' | 'options' | 'ranges' | 'host' | 'audience' | 'shell' | 'state' | 'transport'
+  'blocks' | 'env' | 'genesis' | 'options' | 'host' | 'audience' | 'shell' | 'state' | 'transport'
 >;
 
 /** Creates the agent's methods for pools. */
@@ -131,8 +130,8 @@ export function planPoolChange(
   if (pool === undefined) return refuseUnknownPool(parts, name);
   const keysCheck = checkKeys(changes);
   if (!keysCheck.ok) return keysCheck;
-  const rangesCheck = checkPeerSettings(parts, changes);
-  if (!rangesCheck.ok) return rangesCheck;
+  const rulesCheck = checkPoolRules(parts, changes);
+  if (!rulesCheck.ok) return rulesCheck;
   const properties = parseProperties(pool, changes);
   if (!properties.ok) return refuseUnchanged(properties.error);
   const { pools } = parts.env.replica;
@@ -231,12 +230,9 @@ function checkKeys(changes: readonly string[]): Result<void> {
   return ok(undefined);
 }
 
-/** On a peer, refuses the properties that have no effect on ranges. It may still unset them. */
-function checkPeerSettings({ ranges }: Dependencies, settings: readonly string[]): Result<void> {
-  if (ranges === undefined) return ok(undefined);
-  const check = checkRangeSettings(
-    splitSettings(settings).filter(({ value }) => value !== 'default'),
-  );
+/** Refuses the settings that the feature which uses the blocks cannot honour. */
+function checkPoolRules({ blocks }: Dependencies, settings: readonly string[]): Result<void> {
+  const check = blocks.poolRules?.checkSettings(settings) ?? ok(undefined);
   return check.ok ? check : refuseNoChange(check.error.code, check.error.message);
 }
 
@@ -383,8 +379,8 @@ function planPoolAddition(
 ): Result<AdditionPlan> {
   const parsed = parseAddedPool(parts, text);
   if (!parsed.ok) return refuseUnchanged(parsed.error);
-  const rangesCheck = checkPeerSettings(parts, text.split(',').slice(1));
-  if (!rangesCheck.ok) return rangesCheck;
+  const rulesCheck = checkPoolRules(parts, text.split(',').slice(1));
+  if (!rulesCheck.ok) return rulesCheck;
   const hasBlockSize = specifiesBlockLength(text);
   const parsedPool = parsed.value;
   const pool = hasBlockSize ? parsedPool : withOwnedExclusions(parsedPool);
@@ -418,9 +414,9 @@ function planPoolAddition(
   return ok({ addition, isAsked: isRequested, waits });
 }
 
-/** A peer's pools have `subnet=block` by default. */
 function parseAddedPool(parts: Dependencies, text: string): Result<Pool> {
-  if (parts.ranges !== undefined) return parseRangePool(text);
+  const { poolRules } = parts.blocks;
+  if (poolRules) return poolRules.parse(text);
   const parsed = parseNewPools([text], allPools(parts));
   return parsed.ok ? ok(parsed.value[0] as Pool) : parsed;
 }

@@ -1,6 +1,4 @@
 import { publishedRanges } from '@hedgerow/core/internal/ranges';
-import { runLocation } from '../../containers/locations.ts';
-import { drainAddTimings } from '../../containers/rundir/addTimings.ts';
 import { blockedPoolsField } from '../../containers/status/blockedPools.ts';
 import type { StatusMethods } from '../../contract/status.ts';
 import { blockPools } from '../runtime/poolKinds.ts';
@@ -15,7 +13,7 @@ import { checkpointReport } from './checkpoints.ts';
 import type { MethodContext } from './guard.ts';
 
 /** Creates the agent's methods for status reports. */
-export function statusMethods({ parts, stopSignal }: MethodContext): StatusMethods {
+export function statusMethods({ parts, stopSignal }: MethodContext): Omit<StatusMethods, 'takeAdds'> {
   const { state, env, journal } = parts;
   const { network } = state.store.identity;
   const { member } = state.key;
@@ -46,6 +44,5 @@ export function statusMethods({ parts, stopSignal }: MethodContext): StatusMetho
     },
     journal: (after = 0) => journal.entriesAfter(after),
     counts: () => countsOf(parts),
-    takeAdds: () => (parts.host ? drainAddTimings(runLocation(parts.host)) : []),
   };
 }

@@ -2,11 +2,8 @@
 
 import { EventEmitter } from 'node:events';
 import { ok, type Result } from '@hedgerow/core';
-import { createNode, type Env, hasSelfDeparted } from '@hedgerow/core/internal/cluster';
+import { createNode, type Env } from '@hedgerow/core/internal/cluster';
 import type { Replica } from '@hedgerow/core/internal/replica';
-import { runLocation } from '../../containers/locations.ts';
-import { DurableAddresses } from '../../containers/rundir/durable.ts';
-import { nodeFiles } from '../../containers/rundir/nodeFiles.ts';
 import type { AgentEvents, AgentOptions } from '../../contract/agent.ts';
 import { type Log, silentLog } from '../../contract/log.ts';
 import { GuestTracker } from '../admission/access.ts';
@@ -50,7 +47,6 @@ export async function assembleParts(
     ...node,
     ...accessControl,
     transport,
-    durable: createDurableAddresses(node, parts),
     sharedNames: undefined as never,
     pollMembers: createMemberPoll(transport, env.replica),
     ...openJournal(log),
@@ -146,26 +142,6 @@ function openJournal(log: Log): Pick<Parts, 'events' | 'journal'> {
     events.emit('entry', entry);
   });
   return { events, journal };
-}
-
-function createDurableAddresses(node: StoredNode, parts: () => Parts): DurableAddresses {
-  const { state, shell, env } = node;
-  return new DurableAddresses({
-    get runDir() {
-      const { host } = parts();
-      return host && { files: nodeFiles, place: runLocation(host) };
-    },
-    notes: state.store,
-    state: shell.state,
-    dispatch: (input) => shell.dispatch(input),
-    onLost: (message) =>
-      parts().journal.write({ level: 'error', code: 'alarm', cause: 'durable-lost', message }),
-    onDuplicate: (message) =>
-      parts().journal.write({ level: 'warn', code: 'alarm', cause: 'durable-duplicate', message }),
-    nowMs: () => performance.now(),
-    log: (fields, message) => node.log.info(fields, message),
-    hasEnded: () => hasSelfDeparted(shell.state, env),
-  });
 }
 
 function createEnv(signatures: Signatures, replica: Replica): Env {

@@ -8,7 +8,6 @@ import type { LibraryKind } from '@hedgerow/core/internal/diagnostics';
 import type { Genesis } from '@hedgerow/core/internal/membership';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Versioned } from '@hedgerow/core/internal/register';
-import type { DurableAddresses } from '../../containers/rundir/index.ts';
 import type { AgentEvents, AgentOptions } from '../../contract/agent.ts';
 import type { LeaveReport } from '../../contract/departures.ts';
 import type { Log } from '../../contract/log.ts';
@@ -86,7 +85,6 @@ export interface Parts extends StoredNode {
   readonly departures: Departures;
   readonly tasks: Tasks;
   readonly reports: TaskReports;
-  readonly durable: DurableAddresses;
   sharedNames: SharedNames;
   /** The safety checks that could not run, by name. */
   readonly failedChecks: Map<string, Waiting>;

@@ -1,5 +1,4 @@
 /** Separates the pools by what they serve: blocks for hosts and peers, or the names of `durable=only`. */
-import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Env } from '@hedgerow/core/internal/cluster';
 import type { Pool } from '@hedgerow/core/internal/pool';
 
@@ -27,24 +26,4 @@ export function blockPools(
 /** The current pools with `durable=only`. */
 export function durablePools(source: PoolSource): readonly Pool[] {
   return allPools(source).filter((pool) => pool.durable);
-}
-
-/** The properties that only the plugin, the daemon or `openIpam` would honour. */
-const keysWithoutEffectOnRanges: ReadonlySet<string> = new Set([
-  'cooldown',
-  'durable',
-  'high-free',
-  'isolated',
-  'low-free',
-  'rest',
-  'sticky',
-]);
-
-/** Refuses the settings that a peer cannot honour. Code: `bad-pool`. */
-export function checkRangeSettings(settings: readonly { readonly key: string }[]): Result<void> {
-  const key = settings
-    .map((each) => each.key.toLowerCase())
-    .find((each) => keysWithoutEffectOnRanges.has(each));
-  if (key === undefined) return ok(undefined);
-  return refuse('bad-pool', `The pool property "${key}" has no effect on ranges. Remove it.`);
 }

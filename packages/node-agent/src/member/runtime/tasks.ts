@@ -35,12 +35,6 @@ export interface Tasks {
   };
   /** The handlers for requests that bypass the reducer. Undefined before the task starts. */
   readonly requests: Task & { handlers(): RequestHandlers | undefined };
-  readonly durable: Task & {
-    /** Advances the changes of durable allocations. Call it after each reducer step, and after queuing a change. */
-    check(): void;
-    /** Resolves with true once the condition holds, or with false after `waitMs` or when the signal aborts. */
-    until(condition: () => boolean, waitMs: number, signal: AbortSignal): Promise<boolean>;
-  };
   readonly contacts: Task & {
     setToken(contacts: TokenContacts): void;
     /** See `Agent.setRoster`. */

@@ -24,8 +24,8 @@ export function buildStartInput(parts: Parts): Result<StartInput> {
   const adopt = options.adopt === true || (parts.pools.length === 0 && !parts.ranges);
   const acceptors = state.store.loadAcceptors();
   if (!acceptors.ok) return acceptors;
-  const durable = parts.durable.load(register.estate);
-  if (!durable.ok) return durable;
+  const durable = parts.blocks.durable?.load(register.estate);
+  if (durable?.ok === false) return durable;
   const ofFeatures = startInputOfFeatures(parts);
   if (!ofFeatures.ok) return ofFeatures;
   const offlineBlocks = loadOfflineBlocks(state.store);

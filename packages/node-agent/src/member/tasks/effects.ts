@@ -33,10 +33,7 @@ type Dependencies = DepartureDeps &
   >;
 
 /** The other tasks that effects call. */
-type TaskDependencies = Pick<
-  Tasks,
-  'announcer' | 'copies' | 'draining' | 'durable' | 'statusPublisher'
->;
+type TaskDependencies = Pick<Tasks, 'announcer' | 'copies' | 'draining' | 'statusPublisher'>;
 
 /** Creates the task that performs the reducer's effects. Once it starts, the shell processes its queued inputs. */
 export function runEffects(parts: Dependencies, tasks: TaskDependencies): Tasks['effects'] {
@@ -68,7 +65,7 @@ function storagePorts(parts: Dependencies, failedVotes: FailedVotes): StoragePor
         }),
       );
       if (!stored.ok || register === undefined) return stored;
-      parts.durable.onRegisterStored(register.estate);
+      parts.blocks.durable?.onRegisterStored(register.estate);
       parts.reports.registerWrites++;
       return stored;
     },
@@ -151,7 +148,6 @@ function createShellPorts(
       // A program that waits in this process needs no status, because `onIdle` wakes it.
       if (isRoutine || parts.blocks.isAwaited) statusPublisher.publishLater();
       else statusPublisher.publishSoon();
-      tasks.durable.check();
       tasks.copies.check();
       tasks.announcer.announceLevels();
       tasks.announcer.announceRanges();

@@ -4,7 +4,7 @@ import type { MemberId } from '@hedgerow/core/internal/crypto';
 import * as z from 'zod';
 import { answerScanRequest } from '../../migration/migratingMembers.ts';
 import { answerQuery, decode } from '../addresses/addressQueries.ts';
-import { handleLeaveOrder, type LeaveTasks } from '../operations/departures.ts';
+import { handleLeaveOrder } from '../operations/departures.ts';
 import { handleRevocation } from '../operations/members.ts';
 import { answerPoolQuestion } from '../operations/poolPolls.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -16,7 +16,7 @@ import { encodeOwnAlarms } from '../status/nodes.ts';
 import { intervalTask } from './schedule.ts';
 
 /** Creates the task that answers other members' requests. Once started, it answers until the transport stops. */
-export function answerRequests(parts: Parts, tasks: LeaveTasks): Tasks['requests'] {
+export function answerRequests(parts: Parts): Tasks['requests'] {
   let handlers: RequestHandlers | undefined;
   return {
     handlers: () => handlers,
@@ -33,7 +33,7 @@ export function answerRequests(parts: Parts, tasks: LeaveTasks): Tasks['requests
           answerQuery(parts, question),
         scan: () => answerScanRequest(parts),
         handleOrder: (order) =>
-          void (handleRevocation(parts, order) || handleLeaveOrder(parts, tasks, order)),
+          void (handleRevocation(parts, order) || handleLeaveOrder(parts, order)),
       };
     },
   };

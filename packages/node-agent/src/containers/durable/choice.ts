@@ -11,13 +11,14 @@ import type { OpenPool } from '@hedgerow/core/internal/claims';
 import { chooseInZone, durableId, zoneAdvice } from '@hedgerow/core/internal/claims';
 import { durableKey } from '@hedgerow/core/internal/estate';
 import { servesZone } from '@hedgerow/core/internal/pool';
-import { durableRequestSchemas } from '../../containers/durable/methods.ts';
 import type { DurableMethods, DurableRequest } from '../../contract/durable.ts';
 import type { Parts } from '../../member/runtime/parts.ts';
 import { checkStrictOptions } from '../../support/options.ts';
 import { checkFallbackPools, readPoolsWithFallbacks } from '../../support/poolChains.ts';
+import { durableRequestSchemas } from './methods.ts';
+import type { DurableAddresses } from '../rundir/durable.ts';
 
-type Dependencies = Pick<Parts, 'durable' | 'env' | 'options'>;
+type Dependencies = Pick<Parts, 'env' | 'options'> & { readonly durable: DurableAddresses };
 type DurableOutcome = ReturnType<DurableMethods['allocateDurable']>;
 
 /** One pool to try for an address. */

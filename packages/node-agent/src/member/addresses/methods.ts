@@ -1,0 +1,27 @@
+/** The operations that report on this node's addresses. */
+import type { AddressMethods } from '../../contract/addresses.ts';
+import { durableOnlyPoolCounts } from '../../ipam/names/sharedCounts.ts';
+import { required } from '../../support/options.ts';
+import { runInTurns } from '../../support/turns.ts';
+import type { MethodContext } from '../operations/guard.ts';
+import { listLocalAddresses, showAddress, showBlock } from './addressViews.ts';
+import { poolCounts } from './localTotals.ts';
+
+/** The methods for addresses that every member has. */
+export type AddressReportMethods = Pick<
+  AddressMethods,
+  'listAddresses' | 'poolCounts' | 'showAddress' | 'showBlock'
+>;
+
+/** Creates the agent's methods that report on addresses. */
+export function addressReportMethods({ parts, guard }: MethodContext): AddressReportMethods {
+  return {
+    listAddresses: () => listLocalAddresses(parts),
+    poolCounts: async () => [
+      ...(await runInTurns(poolCounts(parts))),
+      ...(await durableOnlyPoolCounts(parts)),
+    ],
+    showAddress: guard(showAddress, { address: required.string }),
+    showBlock: guard(showBlock, { block: required.string }),
+  };
+}
