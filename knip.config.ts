@@ -52,8 +52,8 @@ const config: KnipConfig = {
     'packages/core': { project: 'src/**/*.ts', includeEntryExports: true },
     'packages/cni': { entry: 'src/{node,quickjs}/{entry,driverEntry}.ts', project: 'src/**/*.ts' },
     'packages/node-agent': {
-      // The two in src/cli are programs that the launchers start.
-      entry: ['page/main.tsx', 'src/cli/{main,dockerMain}.ts'],
+      // The two in src are programs that the launchers start.
+      entry: ['page/main.tsx', 'src/cli/main.ts', 'src/runtimes/commands/dockerMain.ts'],
       project: '{src,page}/**/*.{ts,tsx}',
       // The library's bundle imports it.
       ignoreDependencies: ['yjs'],

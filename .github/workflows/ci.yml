@@ -41,4 +41,4 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: 24
-      - run: npm run vitest -- run packages/node-agent/src/library tests/agents/rangeMethods.test.ts tests/agents/ipam.slow.test.ts
+      - run: npm run vitest -- run packages/node-agent/src/library packages/node-agent/src/ranges packages/node-agent/src/ipam tests/agents/rangeMethods.test.ts tests/agents/ipam.slow.test.ts

@@ -45,7 +45,7 @@ describe.each(lowest)('Node %s', { timeout: timeoutMs }, (version) => {
 
   it('passes the tests that write, read and migrate every table', async () => {
     const files = ['acceptors', 'damage', 'database', 'store', 'tokens'].map((name) =>
-      join(library, `src/store/${name}.test.ts`),
+      join(library, `src/member/store/${name}.test.ts`),
     );
     const vitest = [join(root, 'node_modules/vitest/vitest.mjs'), 'run', '--maxWorkers=1'];
     const ran = await run(node, [...vitest, ...files], {

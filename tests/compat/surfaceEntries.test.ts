@@ -12,7 +12,8 @@ import { publicEntries, root } from '../generators/entries.ts';
 
 /** Entry points of the programs, which the build bundles. */
 const programs = [
-  'packages/node-agent/src/cli/{main,dockerMain}.ts',
+  'packages/node-agent/src/cli/main.ts',
+  'packages/node-agent/src/runtimes/commands/dockerMain.ts',
   'packages/cni/src/{node,quickjs}/{entry,driverEntry}.ts',
 ];
 

@@ -6,7 +6,9 @@ import { commands } from '../../../packages/node-agent/src/cli/commands/all.ts';
 import { type NamedItem, unionOf } from './shapes.ts';
 import type { TypeReader } from './typeReader.ts';
 
-const cli = '/packages/node-agent/src/cli/';
+/** The command line: its frame, and the commands and steps of each feature. */
+const cli = /\/packages\/node-agent\/src\/(cli|kubernetes|(?!member)\w+\/(commands|doctor|setup))\//;
+const commandFolders = /\/packages\/node-agent\/src\/\w+\/commands\//;
 
 /** One item for each command that prints JSON, and one for the error document of all commands. */
 export async function jsonAnswers(
@@ -17,9 +19,9 @@ export async function jsonAnswers(
   const typesPrintedBy = createOutputTracer(checker);
   const items: NamedItem[] = [];
   for (const source of program.getSourceFiles()) {
-    const module = source.fileName.includes(cli) ? checker.getSymbolAtLocation(source) : undefined;
+    const module = cli.test(source.fileName) ? checker.getSymbolAtLocation(source) : undefined;
     if (module === undefined) continue;
-    const hasCommands = source.fileName.includes(`${cli}commands/`);
+    const hasCommands = commandFolders.test(source.fileName);
     const values = hasCommands ? await import(pathToFileURL(source.fileName).href) : {};
     const definitions = checker
       .getExportsOfModule(module)
@@ -104,5 +106,5 @@ function printedValue(node: ts.Node): ts.Expression | undefined {
 function isTopLevelInCli(node: ts.Node): boolean {
   const statement = ts.isVariableDeclaration(node) ? node.parent.parent : node;
   const holder = statement.parent;
-  return holder !== undefined && ts.isSourceFile(holder) && holder.fileName.includes(cli);
+  return holder !== undefined && ts.isSourceFile(holder) && cli.test(holder.fileName);
 }

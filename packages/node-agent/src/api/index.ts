@@ -1,4 +1,3 @@
-export { type Endpoint, listenOn, parseEndpoint } from '../support/listen.ts';
 export {
   type CallArguments,
   callAgent,

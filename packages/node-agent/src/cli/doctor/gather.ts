@@ -3,21 +3,19 @@
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { dnsProbePath } from '@hedgerow/core/internal/claims';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
 import { apiSocketPath, callAgent } from '../../api/index.ts';
 import { libraryOpenerOf } from '../../containers/rundir/libraryMarker.ts';
 import { noticesOf } from '../../contract/notices.ts';
 import type { NodeReport } from '../../contract/status.ts';
 import { gatherDnsFacts } from '../../dns/doctor/gather.ts';
-import { lookUp } from '../../dns/doctor/lookup.ts';
+import { lookUpAtGateway, lookUpOnHost } from '../../dns/doctor/lookup.ts';
 import { gatherFirewall } from '../../network/doctor/firewall/gather.ts';
 import { unloadableRulesets } from '../../network/doctor/firewall/savedRuleset.ts';
 import { gatherTransitDrops } from '../../network/doctor/firewall/transit.ts';
 import { bridgeSysctls } from '../../network/doctor/hostChecks.ts';
 import { gatherKernelDifferences, gatherMissingModules } from '../../network/doctor/kernel.ts';
 import { gatherPackets } from '../../network/doctor/packets/gather.ts';
-import { hostNamespace } from '../../network/doctor/packets/namespace.ts';
 import { answersInTunnel } from '../../network/doctor/packets/tunnelNeighbour.ts';
 import { forwardingSysctls, readSysctl } from '../../network/forwarding.ts';
 import { publishedState, realKernel, routeModeOf, scriptFile } from '../../network/index.ts';
@@ -66,9 +64,7 @@ export async function gatherFacts(
     runtimes,
     isInPod: detectEnvironment(process.env) === 'pod',
     modules: neededModules(modules, { ...config, routes: (node.agent.status ?? config).routes }),
-    lookup: existsSync(dnsProbePath(config.run))
-      ? await lookUp(hostNamespace, ['127.0.0.1'])
-      : undefined,
+    lookup: await lookUpOnHost(config.run),
     transitDrops: await gatherTransitDrops(realKernel, publishedState(config.run)?.state),
     pluginAdvice: installAdvice(host, ['cni-plugins']),
   };
@@ -76,7 +72,7 @@ export async function gatherFacts(
     ...facts,
     services: await gatherServices(facts, host),
     driverless: await gatherDriverlessNetworks(facts, host),
-    packets: await gatherPackets(facts, host),
+    packets: await gatherPackets(facts, host, facts.lookup && lookUpAtGateway),
     names: await gatherDnsFacts(facts, host),
   };
 }

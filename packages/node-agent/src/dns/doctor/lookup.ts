@@ -1,6 +1,7 @@
 /** Looks up a name in the domain of containers. The firewall rules divert the query, so it never leaves the host. */
-import { dnsDomain } from '@hedgerow/core/internal/claims';
-import type { ProbeOrigin } from '../../network/doctor/packets/namespace.ts';
+import { existsSync } from 'node:fs';
+import { dnsDomain, dnsProbePath } from '@hedgerow/core/internal/claims';
+import { hostNamespace, type ProbeOrigin } from '../../network/doctor/packets/namespace.ts';
 import type { DnsLookupResult } from '../../network/doctor/packets/types.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { type NameRecord, probeRecord } from '../names.ts';
@@ -24,6 +25,11 @@ export async function lookUp(
   const result = await origin.exec([process.execPath, '-e', lookupScript, ...question, ...servers]);
   const answer = result.ok ? result.value.trim() : result.error.message;
   return answer.split(',').includes(address) ? {} : { failure: answer };
+}
+
+/** Sends the query from the host itself. It returns undefined while the option `dns` is off. */
+export async function lookUpOnHost(runDir: string): Promise<DnsLookupResult | undefined> {
+  return existsSync(dnsProbePath(runDir)) ? lookUp(hostNamespace, ['127.0.0.1']) : undefined;
 }
 
 /** Sends the query to a namespace's default gateway. It returns undefined if there is none, or only a link-local one. */

@@ -5,6 +5,9 @@ import type { Plan, Step } from '../../cli/commands/up/runner.ts';
 import type { Settings, SettingsFacts } from '../../cli/commands/up/settings.ts';
 import { parseBoolean } from '../../cli/config/values.ts';
 import { type Host, systemctl } from '../../cli/system/host.ts';
+import { removeClaims } from '../claimsFile.ts';
+import { dnsObstacle } from '../commands/dnsmasq.ts';
+import { removeCopies } from '../copiesFile.ts';
 
 /** `planDns` needs these facts about the host. */
 export interface DnsFacts {
@@ -63,6 +66,11 @@ export function planDns(settings: Settings, facts: DnsFacts): DnsPlan {
   };
 }
 
+/** Inspects the host for `planDns`. */
+export async function inspectDns(host: Host): Promise<Pick<DnsFacts, 'dnsObstacle' | 'isDnsEnabled'>> {
+  return { dnsObstacle: await dnsObstacle(host), isDnsEnabled: isDnsEnabled(host) };
+}
+
 /** Returns true if systemd starts dnsmasq at each boot. */
 export function isDnsEnabled(host: Host): boolean {
   return host.exists(`/etc/systemd/system/multi-user.target.wants/${dnsUnitName}`);
@@ -76,4 +84,10 @@ export async function stopDns(host: Host): Promise<Result<unknown>> {
     if (!stopped.ok) return stopped;
   }
   return systemctl(host, 'disable', '--now', dnsUnitName);
+}
+
+/** Removes the claims and copies of DNS names from the state directory. */
+export function removeDnsState(stateDir: string): void {
+  removeClaims(stateDir);
+  removeCopies(stateDir);
 }

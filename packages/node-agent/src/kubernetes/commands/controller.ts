@@ -1,6 +1,6 @@
 /** `hedgerow controller`: follows the Nodes of Kubernetes, in the foreground, until SIGTERM or SIGINT. */
 import { refuse } from '@hedgerow/core';
-import { parseEndpoint } from '../../api/index.ts';
+import { parseEndpoint } from '../../support/listen.ts';
 import type { CommandSpec } from '../../cli/commands/types.ts';
 import { parseDuration } from '../../cli/config/index.ts';
 import { openKubernetes } from '../client/index.ts';

@@ -7,7 +7,7 @@ import { must } from '@hedgerow/core';
 import { formatPrefix } from '@hedgerow/core/address';
 import { checkAttachment } from '@hedgerow/core/internal/claims';
 import { expect, it, onTestFinished } from 'vitest';
-import { readNetwork } from '../../runtimes/docker/index.ts';
+import { readNetwork } from '../../runtimes/docker/engine.ts';
 import { leaseFromEndpoint } from './dockerSource.ts';
 
 async function read(config: readonly object[], Containers: object = {}) {

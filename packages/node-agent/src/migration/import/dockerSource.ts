@@ -10,7 +10,7 @@ import { formatPrefix, overlaps, parseAddress, prefixOf, subtract } from '@hedge
 import { outsideZoneText, zoneAdvice } from '@hedgerow/core/internal/claims';
 import type { Allocator } from '../../containers/allocator/index.ts';
 import { addressesInSandboxes, addressesOfHost } from '../../containers/leaks/index.ts';
-import { type DockerNetwork, readAllNetworks, readNetwork } from '../../runtimes/docker/index.ts';
+import { type DockerNetwork, readAllNetworks, readNetwork } from '../../runtimes/docker/engine.ts';
 import { hostPrefix } from '../../support/addresses.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { shellQuote } from '../../support/text.ts';

@@ -38,7 +38,7 @@ export const docker: CommandSpec = {
       );
     }
     const { createLog } = await import('../../cli/createLog.ts');
-    const { runDriver } = await import('../docker/index.ts');
+    const { runDriver } = await import('./runDocker.ts');
     const paths = { runDir: config.run, stateDir: config.state, socket, engine };
     return runDriver(
       { ...paths, checkIntervalMs, log: createLog(config.logLevel) },

@@ -1,8 +1,10 @@
-/** Runs the Docker driver: serves Docker's calls, polls Docker for leaked addresses, and starts the containers that it refused. */
+/**
+ * Runs the Docker driver: serves Docker's calls, polls Docker for leaked addresses, and starts the containers that it
+ * refused. It is a separate process that claims addresses in the run directory, as the CNI plugin does, and needs no agent.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result } from '@hedgerow/core';
 import { openAllocator } from '../../containers/allocator/index.ts';
-import { NameWatcher } from '../../dns/commands/docker/names.ts';
 import type { Log } from '../../member/index.ts';
 import { blockAvailability, Retry, retryTickMs } from '../restart/retry.ts';
 import { StartLog } from '../restart/startLog.ts';
@@ -32,19 +34,21 @@ export interface DriverOptions {
   /** The interval between checks for leaked addresses, in milliseconds. */
   readonly checkIntervalMs: number;
   readonly log: Log;
+  /** Creates the watcher that runs beside the driver. */
+  readonly watchContainers?: (context: WatcherContext) => ContainerWatcher;
 }
 
-/** Runs the driver until `untilStopped` resolves with the reason. Codes: those of `startDriver`. */
-export async function runDriver(
-  options: DriverOptions,
-  untilStopped: () => Promise<string>,
-): Promise<Result<undefined>> {
-  const driver = await startDriver(options);
-  if (!driver.ok) return driver;
-  const reason = await untilStopped();
-  options.log.info({ reason }, 'stopping');
-  await driver.value.close();
-  return ok(undefined);
+/** What a `ContainerWatcher` gets from the driver. */
+export interface WatcherContext extends DriverOptions {
+  readonly unnamedContainers: UnnamedContainers;
+}
+
+/** Follows Docker's containers for another feature, in the driver's process. */
+export interface ContainerWatcher {
+  /** Runs until the signal aborts. The driver serves Docker until it has ended. */
+  run(signal: AbortSignal): Promise<void>;
+  /** The driver awaits this before it allocates an address. */
+  beforeAddress(): Promise<void>;
 }
 
 /** A driver that runs. */
@@ -74,14 +78,12 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
     isAgentMissing: false,
     onRefused: () => retry.request(),
   };
-  const names = new NameWatcher({ ...options, unnamedContainers: state.unnamedContainers });
+  const { unnamedContainers } = state;
+  const watcher = options.watchContainers?.({ ...options, unnamedContainers });
   const subnets = new SubnetList(stateDir, log);
   const server = createCallServer(
     async (path, body) => {
-      if (path === '/IpamDriver.RequestAddress') {
-        names.resume();
-        await names.untilSeparated();
-      }
+      if (path === '/IpamDriver.RequestAddress') await watcher?.beforeAddress();
       const answer = await answerCall(state, path, body);
       // Only the answer to a successful `RequestPool` has this field.
       if (!(answer && 'Pool' in answer)) return answer;
@@ -103,12 +105,12 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
   });
   const leakCheckLoop = repeatUntilAborted(checkLeaks, checkIntervalMs, shutdown.signal);
   const retryLoop = repeatUntilAborted(() => retry.tick(), retryTickMs, shutdown.signal);
-  const namesLoop = names.run(shutdown.signal);
+  const watcherLoop = watcher?.run(shutdown.signal);
   return ok({
     async close() {
       shutdown.abort();
-      // A container that is getting a link still needs an address from this driver.
-      await namesLoop;
+      // A container that the watcher is reconnecting still needs an address from this driver.
+      await watcherLoop;
       await new Promise((resolve) => server.close(resolve));
       await Promise.all([leakCheckLoop, retryLoop]);
     },

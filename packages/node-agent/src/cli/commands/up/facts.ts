@@ -1,7 +1,6 @@
 /** Gathers the facts about the host from which `up` and `down` plan their steps. It changes nothing. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { dnsObstacle } from '../../../dns/commands/dnsmasq.ts';
-import { type DnsFacts, isDnsEnabled } from '../../../dns/setup/steps.ts';
+import { type DnsFacts, inspectDns } from '../../../dns/setup/steps.ts';
 import { type MissingModule, missingModules } from '../../../network/setup/kernelModules.ts';
 import { gatherNetworks, type NetworkFacts } from '../../../runtimes/setup/networks.ts';
 import { networkName, type Runtime } from '../../../runtimes/setup/runtime.ts';
@@ -78,8 +77,7 @@ export async function gatherUpFacts(host: Host, skip: readonly string[]): Promis
     isRepeated: membership.value.state === 'member' && wasSetUp(host, networks.runtimes),
     missingPrograms,
     installAdvice: installAdvice(host, missingPrograms),
-    dnsObstacle: await dnsObstacle(host),
-    isDnsEnabled: isDnsEnabled(host),
+    ...(await inspectDns(host)),
     missingModules: await missingModules(host),
     settings: settings.value,
     membership: membership.value,

@@ -7,8 +7,7 @@ import type { Pool } from '@hedgerow/core/internal/pool';
 import { apiSocketPath, callAgent } from '../../../api/index.ts';
 import { earlierClusterId } from '../../../containers/commands/earlierCluster.ts';
 import { readBootId } from '../../../containers/rundir/index.ts';
-import { removeClaims } from '../../../dns/claimsFile.ts';
-import { removeCopies } from '../../../dns/copiesFile.ts';
+import { removeDnsState } from '../../../dns/setup/steps.ts';
 import { authorityKeyPath, findStoredMember, liveHolders } from '../../../member/index.ts';
 import {
   archiveDamagedState,
@@ -139,8 +138,7 @@ async function containerNames(runDir: string): Promise<readonly string[]> {
  */
 function archiveNodeState({ run, state }: Config, directory: string): Result<unknown> {
   removeDurably(run, { recursive: true });
-  removeClaims(state);
-  removeCopies(state);
+  removeDnsState(state);
   removeSavedTokens(state);
   mkdirDurably(directory, 0o700);
   const key = authorityKeyPath(state);

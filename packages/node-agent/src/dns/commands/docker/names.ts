@@ -12,6 +12,7 @@ import {
   dockerNamesFileText,
   dockerNamesPath,
 } from '../../../containers/rundir/dockerNames.ts';
+import type { ContainerWatcher } from '../../../runtimes/docker/driver.ts';
 import { TokenBucket } from '../../../support/tokenBucket.ts';
 import { TreeWatch } from '../../../support/treeWatch.ts';
 import { ensureDirectory, replaceFile } from '../../hostsFiles.ts';
@@ -34,7 +35,7 @@ const refreshIntervalMs = 600_000;
  * Keeps the file with the DNS names of Docker's containers current. While the agent's option `dns` is off, the follower
  * only waits for that to change.
  */
-export class NameWatcher {
+export class NameWatcher implements ContainerWatcher {
   readonly #options: Options;
   readonly #watch: TreeWatch;
   readonly #containers: ContainerNames;
@@ -78,13 +79,10 @@ export class NameWatcher {
     this.#unsubscribe();
   }
 
-  /** Call it when Docker shows that it runs. The follower then subscribes at once, if it has lost Docker's events. */
-  resume(): void {
+  /** Waits, for a limited time, until a new container would answer to no other project's name. */
+  async beforeAddress(): Promise<void> {
+    // The request shows that Docker runs, so subscribe at once if its events were lost.
     if (this.#events === undefined) this.#schedule('all');
-  }
-
-  /** Call it before a container gets an address, so that it answers to no other project's name. The wait is limited. */
-  async untilSeparated(): Promise<void> {
     await this.#separated;
   }
 

@@ -3,19 +3,21 @@ import type { Refusal } from '@hedgerow/core';
 import type { Facts } from '../../../cli/doctor/facts.ts';
 import type { Host } from '../../../cli/system/host.ts';
 import { installAdvice } from '../../../cli/system/packages.ts';
-import { lookUpAtGateway } from '../../../dns/doctor/lookup.ts';
 import { familyOf } from '../../../support/addresses.ts';
 import { shellQuote } from '../../../support/text.ts';
 import { forwardingSysctls } from '../../forwarding.ts';
 import { publishedState } from '../../index.ts';
 import { attach, detach, type ProbeDirectories } from './attach.ts';
 import { explainFullNetwork } from './fullNetwork.ts';
-import { openNamespace } from './namespace.ts';
+import { openNamespace, type ProbeOrigin } from './namespace.ts';
 import { probedNetworks } from './networks.ts';
 import { type ProbeTargets, tracePaths } from './paths.ts';
 import type { PacketFacts, ProbedNetwork } from './types.ts';
 
 type ProbeOutcome = Partial<PacketFacts> & { readonly isSubnetFull?: boolean };
+
+/** Looks up a name from the probe's namespace. */
+type NameProbe = (origin: ProbeOrigin) => Promise<PacketFacts['lookup']>;
 
 const noAddressText = 'no address is available for the packet probe';
 
@@ -26,12 +28,12 @@ const maxParallelProbes = 4;
  * Sends test packets through each network, as a container would. `facts` has all else that `doctor` gathered. Never
  * rejects.
  */
-export async function gatherPackets(facts: Facts, host: Host): Promise<readonly PacketFacts[]> {
+export async function gatherPackets(facts: Facts, host: Host, probeNames?: NameProbe): Promise<readonly PacketFacts[]> {
   const networks = probedNetworks(facts);
   const results: PacketFacts[] = [];
   for (let at = 0; at < networks.length; at += maxParallelProbes) {
     const batch = networks.slice(at, at + maxParallelProbes);
-    results.push(...(await Promise.all(batch.map((each) => examineNetwork(each, facts, host)))));
+    results.push(...(await Promise.all(batch.map((each) => examineNetwork(each, facts, host, probeNames)))));
   }
   return results;
 }
@@ -40,6 +42,7 @@ async function examineNetwork(
   network: ProbedNetwork,
   facts: Facts,
   host: Host,
+  probeNames: NameProbe | undefined,
 ): Promise<PacketFacts> {
   const dirs = { runDir: facts.config.run, binDirs: facts.cni.binDirs };
   const targets = {
@@ -54,7 +57,7 @@ async function examineNetwork(
   const skipReason = probeSkipReason(network, facts, host);
   const outcome: ProbeOutcome = skipReason
     ? { skipped: skipReason }
-    : await runPacketProbe(network, dirs, targets, facts.lookup !== undefined).catch(
+    : await runPacketProbe(network, dirs, targets, probeNames).catch(
         ({ message }: Error) => ({ skipped: message }),
       );
   const untested = { label: network.label, repair: network.repair, paths: [] };
@@ -96,7 +99,7 @@ async function runPacketProbe(
   network: ProbedNetwork,
   dirs: ProbeDirectories,
   targets: ProbeTargets,
-  hasDns: boolean,
+  probeNames: NameProbe | undefined,
 ): Promise<ProbeOutcome> {
   const namespace = await openNamespace();
   let sources: readonly string[] = [];
@@ -106,7 +109,7 @@ async function runPacketProbe(
     sources = attached.value;
     return {
       paths: await Promise.all(sources.map((each) => tracePaths(namespace, each, targets))),
-      lookup: hasDns ? await lookUpAtGateway(namespace) : undefined,
+      lookup: await probeNames?.(namespace),
     };
   } finally {
     await detach(namespace, network, sources, dirs);
