@@ -20,6 +20,9 @@ const inAgent = (text: string, path = 'store/a.ts'): Files => ({
 const test = (text: string): Files => ({ 'tests/x/a.test.ts': text });
 const knows = (file: string, other: string): Files => ({ [file]: `import '${other}';` });
 
+const agentImport = (path: string, other: string): Files => inAgent(`import '${other}';`, path);
+const inMember = (text: string): Files => inAgent(text, 'member/tasks/a.ts');
+
 const examples: Readonly<Record<keyof typeof rules, Examples>> = {
   corePurity: {
     bad: [
@@ -96,8 +99,14 @@ const examples: Readonly<Record<keyof typeof rules, Examples>> = {
       { 'packages/core/src/cluster/blocks/a.ts': "import type { a } from '../members/index.ts';" },
       { 'packages/core/src/cluster/commit/a.ts': "import { a } from '../register/own.ts';" },
       { 'packages/core/src/cluster/attic/a.ts': 'export {};' },
-      { 'packages/node-agent/src/host/a.ts': "import { a } from '../cli/a.ts';" },
-      { 'packages/node-agent/src/agent/status/a.ts': "import { a } from '../tasks/a.ts';" },
+      agentImport('network/a.ts', '../cli/a.ts'),
+      agentImport('network/a.ts', './doctor/a.ts'),
+      agentImport('network/a.ts', '../dns/a.ts'),
+      agentImport('network/routes/routes.ts', '../../api/a.ts'),
+      agentImport('containers/a.ts', '../network/a.ts'),
+      agentImport('containers/routes.ts', '../cli/a.ts'),
+      agentImport('member/setup/a.ts', '../../cli/a.ts'),
+      agentImport('member/status/a.ts', '../tasks/a.ts'),
     ],
     good: [
       {
@@ -106,6 +115,47 @@ const examples: Readonly<Record<keyof typeof rules, Examples>> = {
       },
       { 'packages/core/src/cluster/state/a.test.ts': "import { a } from '../reducer/index.ts';" },
       { 'packages/core/src/cluster/index.ts': "export { a } from './reducer/step.ts';" },
+      agentImport('network/a.ts', '../containers/a.ts'),
+      agentImport('network/doctor/a.ts', '../../cli/a.ts'),
+      agentImport('ipam/names/routes.ts', '../../api/a.ts'),
+    ],
+  },
+  frameImports: {
+    bad: [agentImport('cli/a.ts', '../network/setup/a.ts'), agentImport('map/a.ts', '../ipam/a.ts')],
+    good: [
+      agentImport('cli/commands/all.ts', '../../ipam/commands/a.ts'),
+      agentImport('cli/a.ts', '../member/a.ts'),
+    ],
+  },
+  dnsImports: {
+    bad: [
+      agentImport('runtimes/docker/a.ts', '../../dns/names.ts'),
+      agentImport('network/doctor/a.ts', '../../dns/doctor/a.ts'),
+      inAgent("await import('../../dns/a.ts');", 'cli/commands/status.ts'),
+    ],
+    good: [
+      agentImport('cli/doctor/diagnose.ts', '../../dns/doctor/checks.ts'),
+      agentImport('dns/doctor/a.ts', '../names.ts'),
+    ],
+  },
+  memberFeatures: {
+    bad: [
+      inMember("import type { A } from '../../containers/a.ts';"),
+      inMember("await import('../../library/a.ts');"),
+      agentImport('member/a.ts', '../index.ts'),
+    ],
+    good: [inMember("import '../feature.ts'; import '../../support/a.ts'; import 'zod';")],
+  },
+  memberKinds: {
+    bad: [
+      inMember('parts.host?.routes.update();'),
+      inMember('if (isNeverHost(parts)) stop();'),
+      inMember("if (kind !== 'peer') stop();"),
+      inMember("switch (kind) { case 'replica': stop(); }"),
+    ],
+    good: [
+      inMember("send({ kind }); if (endpoint.host === host || kind === 'grant') stop();"),
+      inAgent("if (kind === 'peer') stop();", 'ranges/a.ts'),
     ],
   },
   ownSlices: {
@@ -167,8 +217,13 @@ const examples: Readonly<Record<keyof typeof rules, Examples>> = {
         ...knows('scripts/b/y.mjs', '../c/d/z.mjs'),
         ...knows('scripts/c/z.mjs', '../a/x.mjs'),
       },
+      { ...agentImport('cli/a.ts', '../dns/a.ts'), ...agentImport('dns/a.ts', '../cli/b.ts') },
     ],
     good: [
+      {
+        ...agentImport('cli/a.ts', '../dns/commands/a.ts'),
+        ...agentImport('dns/commands/a.ts', '../../cli/b.ts'),
+      },
       { ...knows('tests/a/x.ts', '../top.ts'), ...knows('tests/top.ts', './a/x.ts') },
       {
         ...knows('packages/cni/src/a/x.test.ts', '../b/y.ts'),

@@ -1,6 +1,7 @@
 import { corePurity } from './corePurity.ts';
 import { declaredCalls } from './declaredCalls.ts';
 import { docstrings, moduleHeaders } from './docs.ts';
+import { dnsImports, frameImports, memberFeatures, memberKinds } from './features.ts';
 import { fileWrites } from './fileWrites.ts';
 import { noFlags } from './flags.ts';
 import { folderCycles } from './folders.ts';
@@ -16,14 +17,18 @@ import { links, noRegistryHosts, numberedNotes } from './words.ts';
 /** All structure rules that a program can check. */
 export const rules = {
   corePurity,
+  dnsImports,
   docstrings,
   fileWrites,
   folderCycles,
+  frameImports,
   importDirection,
   importNames,
   indexPresence,
   links,
   memberImports,
+  memberFeatures,
+  memberKinds,
   moduleHeaders,
   namedExports,
   noAny,

@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { imports, isTest, type ProjectFile, problem, type Rule } from '../source.ts';
+import { agentSource, frameOf } from './features.ts';
 
 /** An import from one folder into another beside it. */
 interface ImportEdge {
@@ -48,7 +49,9 @@ function splitAtCommonParent(
   const at = parts.findIndex((part, index) => part !== others[index]);
   const folderOf = (path: readonly string[]): string | undefined =>
     path.length > at + 1 ? path[at] : undefined;
-  return [parts.slice(0, at).join('/'), folderOf(parts), folderOf(others)];
+  const parent = parts.slice(0, at).join('/');
+  if (parent !== agentSource) return [parent, folderOf(parts), folderOf(others)];
+  return [parent, frameOf(one) ?? folderOf(parts), frameOf(other) ?? folderOf(others)];
 }
 
 /** One line for a circle, if there is any: its arrows in order. */

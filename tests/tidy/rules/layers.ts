@@ -7,6 +7,7 @@ import {
   problem,
   type Rule,
 } from '../source.ts';
+import { agentSource, frameOf } from './features.ts';
 
 /** A folder whose modules form layers. Modules in the same layer do not import each other. */
 export interface LayeredFolder {
@@ -53,19 +54,19 @@ export const layeredFolders: readonly LayeredFolder[] = [
     floors: [['layout'], ['messages'], ['allocation'], ['agent']],
   },
   {
-    folder: 'packages/node-agent/src',
+    folder: agentSource,
     isDirect: true,
     floors: [
       ['support'],
       ['contract'],
-      ['host', 'identity'],
-      ['wording'],
-      ['store', 'transport'],
-      ['rundir'],
-      ['allocator'],
-      ['agent'],
+      ['member'],
+      ['library'],
+      ['ranges', 'ipam'],
+      ['containers'],
+      ['network', 'dns'],
+      ['kubernetes', 'migration', 'runtimes'],
       ['api'],
-      ['integrations', 'library'],
+      ['entries', 'map'],
       ['cli', 'testing'],
     ],
   },
@@ -73,9 +74,13 @@ export const layeredFolders: readonly LayeredFolder[] = [
     folder: 'packages/node-agent/src/member',
     isDirect: true,
     floors: [
+      ['machine', 'identity'],
+      ['wording'],
+      ['store', 'transport'],
       ['admission', 'journal', 'forgetting'],
       ['runtime'],
       ['status'],
+      ['addresses'],
       ['operations', 'setup'],
       ['tasks'],
     ],
@@ -96,6 +101,8 @@ function checkLayers(
     floors.flatMap((modules, layer) => modules.map((moduleName) => [moduleName, layer])),
   );
   const moduleOf = (path: string): string | undefined => {
+    const frame = folder === agentSource ? frameOf(path) : undefined;
+    if (frame !== undefined) return frame;
     const name = path.startsWith(`${folder}/`)
       ? path.slice(folder.length + 1).split('/')[0]
       : undefined;
