@@ -6,6 +6,11 @@ import type { Founder } from '@hedgerow/core/internal/membership';
 import { checkPools, type Pool, parseNewPools, poolWarnings } from '@hedgerow/core/internal/pool';
 import type { Command } from 'commander';
 import { parse as parseYaml, YAMLParseError } from 'yaml';
+import {
+  capacityWarnings,
+  hostWarnings,
+  strandedAddressNotes,
+} from '../../containers/commands/poolWarnings.ts';
 import type { AgentKey } from '../../member/identity/keys/index.ts';
 import type { Founded } from '../../member/index.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
@@ -15,7 +20,6 @@ import { initOptions, nodeOptions } from '../config/index.ts';
 import { detectEnvironment, startAdvice } from '../environment.ts';
 import { withFlagNames } from '../flagNames.ts';
 import { printResult } from '../output.ts';
-import { capacityWarnings, hostWarnings, strandedAddressNotes } from '../poolWarnings.ts';
 import type { CallerContext, CommandContext, CommandSpec } from './types.ts';
 
 /** `hedgerow init` creates a cluster and describes it, with a join token as the last line. */

@@ -12,13 +12,17 @@ import {
   splitSettings,
 } from '@hedgerow/core/internal/pool';
 import { callAgent } from '../../api/index.ts';
+import {
+  hostWarnings,
+  loneBootNotes,
+  strandedAddressNotes,
+} from '../../containers/commands/poolWarnings.ts';
 import type { MigrationStep } from '../../contract/migrations.ts';
 import type { GrowthPlan } from '../../contract/pools.ts';
 import { badTimeout, waitFor } from '../agentCalls.ts';
 import { addAuthorityOptions, loadAuthority, publishEntries } from '../authority.ts';
 import { type Config, parseDuration } from '../config/index.ts';
 import { confirm, printResult, succeedIfUnchanged } from '../output.ts';
-import { hostWarnings, loneBootNotes, strandedAddressNotes } from '../poolWarnings.ts';
 import { poolsText } from './pools.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 

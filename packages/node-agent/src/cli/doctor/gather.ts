@@ -5,6 +5,15 @@ import { existsSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
 import { apiSocketPath, callAgent } from '../../api/index.ts';
+import {
+  areBlocksUnconfirmed,
+  canAllocate,
+  countLocalRoutes,
+  hostOverlapWarnings,
+  inspectDirectory,
+  readRunDirPools,
+  runDirProblem,
+} from '../../containers/doctor/gather.ts';
 import { libraryOpenerOf } from '../../containers/rundir/libraryMarker.ts';
 import { noticesOf } from '../../contract/notices.ts';
 import type { NodeReport } from '../../contract/status.ts';
@@ -34,15 +43,6 @@ import { installAdvice } from '../system/packages.ts';
 import { awaitsConfirmDisk } from '../text/healthText.ts';
 import { endpointOf, tryConnect } from './dial.ts';
 import type { AgentFacts, DialAttempt, Facts, PortFacts } from './facts.ts';
-import {
-  areBlocksUnconfirmed,
-  canAllocate,
-  countLocalRoutes,
-  hostOverlapWarnings,
-  inspectDirectory,
-  readRunDirPools,
-  runDirProblem,
-} from './gatherHost.ts';
 import { inspectState, wasSetUpByUp } from './gatherState.ts';
 
 /** The most peer addresses to try. Each attempt can take 1.5 s. */

@@ -3,13 +3,13 @@
 import { existsSync } from 'node:fs';
 import type { Alarm } from '@hedgerow/core/internal/cluster';
 import { adviceForUp, alarm } from '@hedgerow/core/internal/diagnostics';
+import { inspectDirectory } from '../../containers/doctor/gather.ts';
 import { readMembershipEnd } from '../../member/runtime/memberEnd.ts';
 import { checkStateDirectory, type OpenedState, openState } from '../../member/store/index.ts';
 import { scriptFile } from '../../network/index.ts';
 import type { Config } from '../config/index.ts';
 import { defaultStateDir, upDoneFile } from '../config/paths.ts';
 import type { AgentFacts, DirectoryFacts } from './facts.ts';
-import { inspectDirectory } from './gatherHost.ts';
 
 interface StateFacts {
   readonly state: DirectoryFacts;

@@ -13,12 +13,12 @@ import { publishEntries } from '../../cli/authority.ts';
 import { parsePools } from '../../cli/commands/init.ts';
 import { addedPrefixPools, growPool } from '../../cli/commands/poolSpace.ts';
 import { installFile } from '../../cli/installFile.ts';
-import { hostWarnings } from '../../cli/poolWarnings.ts';
 import { ignoresLiveAddresses } from '../../containers/commands/earlierCluster.ts';
 import {
   checkAddedPoolUnused,
   checkGrowthUnused,
 } from '../../containers/commands/liveAddresses.ts';
+import { hostWarnings } from '../../containers/commands/poolWarnings.ts';
 import type { NodeAlarm } from '../../contract/status.ts';
 import { loadAuthorityKey, signerOf } from '../../member/identity/keys/index.ts';
 import { decodeToken } from '../../member/identity/token/index.ts';

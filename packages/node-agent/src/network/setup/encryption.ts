@@ -9,8 +9,8 @@ import { envVariableName } from '../../cli/config/index.ts';
 import { clearTextFile } from '../../cli/config/paths.ts';
 import type { Host } from '../../cli/system/host.ts';
 import { writeOwnFiles } from '../../cli/system/ownFiles.ts';
-import { wireguardObstacle } from '../commands/wireguard.ts';
 import { defaultUpMode, routeModeOf } from '../index.ts';
+import { wireguardObstacle } from './wireguard.ts';
 
 function isEncryptedRouteMode(settings: Settings): boolean {
   return routeModeOf({ routes: String(settings['routes']).toLowerCase() }).encrypts;

@@ -16,21 +16,21 @@ import {
 } from '@hedgerow/core/internal/claims';
 import type { FencedPool } from '@hedgerow/core/internal/fence';
 import type { Pool } from '@hedgerow/core/internal/pool';
-import { withDriverBridges } from '../../containers/networks/bridges.ts';
-import { readLocalNetwork } from '../../containers/networks/localNetwork.ts';
-import { hostRoutes } from '../../containers/networks/networks.ts';
-import { orphanedRouteWarnings } from '../../containers/networks/orphanedRoutes.ts';
-import { foreignNetworks, overlapWarnings } from '../../containers/networks/overlaps.ts';
+import type { DirectoryFacts, Facts } from '../../cli/doctor/facts.ts';
+import { listDirectory } from '../../support/files.ts';
+import { poolRouteTable } from '../../support/routeTable.ts';
+import { withDriverBridges } from '../networks/bridges.ts';
+import { readLocalNetwork } from '../networks/localNetwork.ts';
+import { hostRoutes } from '../networks/networks.ts';
+import { orphanedRouteWarnings } from '../networks/orphanedRoutes.ts';
+import { foreignNetworks, overlapWarnings } from '../networks/overlaps.ts';
 import {
   createOpenBlockCheck,
   nodeFiles,
   readBootId,
   readUptimeSeconds,
   rootProblem,
-} from '../../containers/rundir/index.ts';
-import { listDirectory } from '../../support/files.ts';
-import { poolRouteTable } from '../../support/routeTable.ts';
-import type { DirectoryFacts, Facts } from './facts.ts';
+} from '../rundir/index.ts';
 
 /** Inspects a directory of the agent. `findProblem` finds further problems, and runs only if the current user owns it. */
 export function inspectDirectory(

@@ -6,9 +6,9 @@ import { maxAutoOfflineBlocks } from '@hedgerow/core/internal/cluster';
 import { loneBootSizes, warningText } from '@hedgerow/core/internal/diagnostics';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { countSpans } from '@hedgerow/core/internal/spans';
-import { familyOf } from '../support/addresses.ts';
-import { plural } from '../support/text.ts';
-import { smallPoolSize } from './text/scattered.ts';
+import { smallPoolSize } from '../../cli/text/scattered.ts';
+import { familyOf } from '../../support/addresses.ts';
+import { plural } from '../../support/text.ts';
 
 /**
  * A pool with at least this many addresses per node gets no warning about stranded addresses, because most nodes use
@@ -117,13 +117,13 @@ export async function hostWarnings(
 ): Promise<readonly string[]> {
   const pools = all.filter((pool) => !pool.durable);
   if (pools.length === 0) return [];
-  const { hostRoutes } = await import('../containers/networks/networks.ts');
-  const { readLocalNetwork } = await import('../containers/networks/localNetwork.ts');
-  const { overlapWarnings } = await import('../containers/networks/overlaps.ts');
+  const { hostRoutes } = await import('../networks/networks.ts');
+  const { readLocalNetwork } = await import('../networks/localNetwork.ts');
+  const { overlapWarnings } = await import('../networks/overlaps.ts');
   try {
     const migrating = areMigrating ? pools.map(({ name }) => name) : [];
     const [localNetwork, routes] = [await readLocalNetwork(), await hostRoutes()];
-    const { cutOffWarnings } = await import('../network/commands/cutOffWarnings.ts');
+    const { cutOffWarnings } = await import('../../network/commands/cutOffWarnings.ts');
     const warnings = pools.map(async (pool) => {
       const overlaps = overlapWarnings([pool], localNetwork, routes, migrating).map(warningText);
       // In a migration, the old allocator's containers would answer.
