@@ -7,11 +7,12 @@ import { applyEditedPools } from '../library/edits/editedPools.ts';
 import { withPublicCode } from '../library/errors.ts';
 import { openMember } from '../library/openMember.ts';
 import { parseSettings } from '../library/options.ts';
-import { durablePoolKind, parseFoundingPools } from '../library/poolSpecs.ts';
+import { durablePoolKind, parseFoundingPools } from '../ipam/poolKind.ts';
 import type { LibraryRole } from '../library/role.ts';
 import type { RunningMember } from '../library/runningMember.ts';
 import { checkSetPool, setPool } from '../library/setPool.ts';
 import { withServers } from './servers.ts';
+import type { ListSteps } from '../library/openSteps.ts';
 
 const replica: LibraryRole = {
   kind: 'replica',
@@ -21,11 +22,13 @@ const replica: LibraryRole = {
     return [ipam(), containers()];
   },
   serve: withServers,
-  async beforeRejoin({ stateDir }) {
-    const { archiveNames } = await import('../ipam/names/archivedNames.ts');
-    return archiveNames(stateDir);
-  },
 };
+
+async function listSteps(): Promise<ListSteps> {
+  const { archiveNames } = await import('../ipam/names/archivedNames.ts');
+  const { startReconciling } = await import('../ipam/reconcileList.ts');
+  return { beforeRejoin: ({ stateDir }) => archiveNames(stateDir), follow: startReconciling };
+}
 
 /**
  * Starts a replica of an allocator inside this program. It reopens the replica in `stateDir`, and waits for the others only if `pools` was edited. If that
@@ -39,7 +42,7 @@ export async function openIpam<Value = unknown>(
 ): Promise<IpamResult<Ipam<Value>>> {
   const settings = parseSettings(options, parseFoundingPools);
   if (!settings.ok) return withPublicCode(settings, 'cannot-start');
-  const running = await openMember({ ...settings.value, role: replica }, options);
+  const running = await openMember({ ...settings.value, role: replica }, options, { listSteps });
   if (!running.ok) return withPublicCode(running, 'cannot-start');
   const edited = await applyPools(running.value, settings.value.specs, options.signal);
   if (edited.ok) return ok(ipamHandle(running.value) as Ipam<Value>);

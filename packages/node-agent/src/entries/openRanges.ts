@@ -20,6 +20,9 @@ import { prepareRanges } from '../ranges/start.ts';
 import { encodeValue } from '../support/nameValues.ts';
 import { optional } from '../support/options.ts';
 import { withServers } from './servers.ts';
+import type { ListSteps } from '../library/openSteps.ts';
+import { catchUp } from '../ranges/catchUp.ts';
+import { peerOf } from '../ranges/peer.ts';
 
 /** A peer publishes `value`, a JSON text. */
 function peerRole(value: string | undefined): LibraryRole {
@@ -31,12 +34,20 @@ function peerRole(value: string | undefined): LibraryRole {
       return [ipam(), ranges(value)];
     },
     serve: (agent, options) => withServers(agent, options, { isPeer: true }),
-    async beforeRejoin(options) {
-      const { warnOfLostRanges } = await import('../ranges/lostRanges.ts');
-      const { archiveNames } = await import('../ipam/names/archivedNames.ts');
+  };
+}
+
+async function listSteps(): Promise<ListSteps> {
+  const { archiveNames } = await import('../ipam/names/archivedNames.ts');
+  const { warnOfLostRanges } = await import('../ranges/lostRanges.ts');
+  const { startOffering } = await import('../ranges/unlisted.ts');
+  return {
+    beforeRejoin(options) {
       warnOfLostRanges(options);
       return archiveNames(options.stateDir);
     },
+    // Only the program knows whether a peer's ranges are still in use, so the list removes no peer.
+    follow: startOffering,
   };
 }
 
@@ -78,11 +89,11 @@ async function open(allOptions: RangesOptions): Promise<Result<Ranges>> {
       role: peerRole(json.value),
     },
     options,
+    { listSteps, catchUp },
   );
   if (!running.ok) return running;
-  const { agent, ranges } = running.value;
-  if (ranges === undefined) throw new Error('a peer started without ranges');
-  const peer = { ...running.value, ranges };
+  const peer = peerOf(running.value);
+  const { agent, ranges } = peer;
   const prepared = await prepareRanges(peer, {
     ...options,
     pools: settings.value.specs,

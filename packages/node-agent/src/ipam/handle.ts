@@ -14,24 +14,22 @@ import { endOnReturn } from '../library/endOnReturn.ts';
 import { refuseAborted, refuseClosed, refuseRemoved, withPublicCode } from '../library/errors.ts';
 import { foundingPools } from '../library/foundingPools.ts';
 import { becomeOperator, createInvitation, type Membership } from '../library/invitation.ts';
-import { durablePoolKind } from '../library/poolSpecs.ts';
-import { removeReplicas } from '../library/removeReplica.ts';
+import { durablePoolKind } from './poolKind.ts';
+import { removeReplicas } from './removeReplica.ts';
 import type { RunningMember } from '../library/runningMember.ts';
 import { setPool } from '../library/setPool.ts';
 import { withoutUndefined } from '../library/withoutUndefined.ts';
-import { checkHolderName } from '../support/holderNames.ts';
 import {
-  checkOptions,
   checkStrictOptions,
   type OptionSchemas,
   optional,
-  required,
 } from '../support/options.ts';
 import { allocateInDefaultPools } from './defaultPools.ts';
 import { exportOptionSchemas } from './files/durableExport.ts';
 import { withoutFallbackMark } from './files/formats/poolDefinitions.ts';
 import { importOptionSchemas } from './files/methods.ts';
 import { watchChanges } from './watchChanges.ts';
+import { checkName } from '../library/checkName.ts';
 
 const scopeOptionSchemas = { pools: optional.strings, signal: optional.signal } as const;
 
@@ -232,12 +230,6 @@ function trackRemoval(agent: Agent): () => boolean {
   // Count a replica as removed once it begins to leave. A leave cannot be undone, and the other replicas stop answering
   // before the leave is complete.
   return () => isRemoved || agent.leaving().state !== 'no';
-}
-
-/** Refuses a missing name, which the agent would take to mean all names. */
-export function checkName(name: string): Result<unknown> {
-  const checked = checkOptions({ name }, { name: required.string });
-  return checked.ok ? checkHolderName(name) : checked;
 }
 
 function checkFallbacks(

@@ -4,7 +4,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Agent } from '../contract/agent.ts';
 import { createForgetter } from '../library/forgetLost.ts';
 import { becomeOperator } from '../library/invitation.ts';
-import { removeReplica } from '../library/removeReplica.ts';
+import { removeReplica } from './removeReplica.ts';
 import { isLeavingOrRemoved, recordEntryHolders } from '../library/replicas/answer.ts';
 import { withLoop } from '../library/replicas/background.ts';
 import { clusterAnswers, unanimousMembers } from '../library/replicas/decide.ts';

@@ -5,7 +5,6 @@ import type { IpamOptions } from '../contract/ipam.ts';
 import { nodeName } from '../member/machine/announcement.ts';
 import { checkCanListInterfaces } from '../member/machine/host.ts';
 import { checkStateDirUnused } from '../member/store/index.ts';
-import { catchUp } from '../ranges/catchUp.ts';
 import { withMultiaddrs } from '../support/hostPort.ts';
 import { warnProgram } from '../support/warnProgram.ts';
 import { checkCanServe } from './canServe.ts';
@@ -17,6 +16,7 @@ import { type RunningMember, runMember } from './runningMember.ts';
 import { withStartLock } from './startLock.ts';
 import { openFunctions } from './terms.ts';
 import { waitForGuardians } from './untilGuarded.ts';
+import type { OpenSteps } from './openSteps.ts';
 
 /** A new replica waits this many milliseconds to become part of the quorum. */
 const firstStartTimeoutMs = 60_000;
@@ -26,6 +26,7 @@ const nameAdvice = 'Choose a `name` of at most 253 printable ASCII characters, w
 export async function openMember(
   settings: Settings,
   options: IpamOptions,
+  steps: OpenSteps,
 ): Promise<Result<RunningMember>> {
   if (process.platform === 'win32')
     return refuse(
@@ -37,15 +38,15 @@ export async function openMember(
   if (options.signal?.aborted) return refuseAborted();
   const nameCheck = checkNewName(settings);
   if (!nameCheck.ok) return nameCheck;
-  const running = await withStartLock(settings.agent.stateDir, () => start(settings, options));
+  const running = await withStartLock(settings.agent.stateDir, () => start(settings, options, steps));
   if (!running.ok) return running;
-  const { agent, membership, ranges } = running.value;
+  const { agent, membership } = running.value;
   const createCheck = checkCreateIsNeeded(agent, settings, options);
   if (!createCheck.ok) {
     await agent.stop();
     return createCheck;
   }
-  if (ranges && !ranges.isNew) await catchUp(agent, ranges, options);
+  await steps.catchUp?.(running.value, options);
   if (options.signal?.aborted) {
     await agent.stop();
     return refuseAborted();
@@ -56,7 +57,7 @@ export async function openMember(
   return running;
 }
 
-async function start(settings: Settings, options: IpamOptions): Promise<Result<RunningMember>> {
+async function start(settings: Settings, options: IpamOptions, steps: OpenSteps): Promise<Result<RunningMember>> {
   const { list, agent, role, invitation } = settings;
   const isNew = checkStateDirUnused(agent.stateDir).ok;
   const serverCheck = isNew ? await checkCanServe(settings) : ok(undefined);
@@ -64,7 +65,7 @@ async function start(settings: Settings, options: IpamOptions): Promise<Result<R
   if (list !== undefined) {
     // This module loads the network code, which a static import would add to the start of every program.
     const { openListedReplica } = await import('./replicas/open.ts');
-    return openListedReplica(settings, list, options);
+    return openListedReplica(settings, list, options, await steps.listSteps());
   }
   return isNew ? startNewMember(settings, options) : runMember(agent, role, invitation);
 }

@@ -1,11 +1,9 @@
 /** Reads the pool definitions that a program passes, and compares them with the pools of its cluster. */
-import { ok, type Result } from '@hedgerow/core';
+import type { Result } from '@hedgerow/core';
 import { covers, prefixOf } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/internal/pool';
-import { fixedKeys, parseNewPools, splitSettings } from '@hedgerow/core/internal/pool';
+import { fixedKeys, splitSettings } from '@hedgerow/core/internal/pool';
 import type { PoolReport } from '../contract/pools.ts';
-import { fallbackMark, withoutFallbackMark } from '../ipam/files/formats/poolDefinitions.ts';
-import { withPublicCode } from './errors.ts';
 
 /** How one of the two handles reads a pool's definition. */
 export interface PoolKind {
@@ -13,35 +11,6 @@ export interface PoolKind {
   parse(spec: string): Result<Pool>;
   /** Adds the handle's defaults that `Agent.planAddition` lacks. */
   complete(spec: string): string;
-}
-
-/** The pools of `openIpam`. */
-export const durablePoolKind: PoolKind = {
-  parse(spec) {
-    const parsed = parseDurablePools([spec]);
-    return parsed.ok ? ok(parsed.value[0] as Pool) : parsed;
-  },
-  complete: withDurableOnly,
-};
-
-/** Adds `durable=only` to a definition that lacks it. */
-function withDurableOnly(spec: string): string {
-  return /,\s*durable=/.test(spec) ? spec : `${spec},durable=only`;
-}
-
-/** Parses the option `pools` of `openIpam`, and returns those to found a cluster with. Code: `bad-pool`. */
-export function parseFoundingPools(specs: readonly string[]): Result<readonly Pool[]> {
-  const pools = parseDurablePools(specs.map(withoutFallbackMark));
-  return pools.ok ? ok(pools.value.filter((_, at) => !specs[at]?.includes(fallbackMark))) : pools;
-}
-
-/** Parses definitions as those of `durable=only` pools. Code: `bad-pool`. */
-function parseDurablePools(specs: readonly string[]): Result<readonly Pool[]> {
-  const pools = parseNewPools(specs.map(withDurableOnly));
-  if (pools.ok) return pools;
-  // Parse the pools again without the added `durable=only`, so that the error quotes what the caller wrote.
-  const asWritten = parseNewPools(specs);
-  return withPublicCode(asWritten.ok ? pools : asWritten, 'bad-pool');
 }
 
 /** The settings of a valid definition that can change later, as `Agent.planPool` takes them. */

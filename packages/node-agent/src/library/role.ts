@@ -11,6 +11,4 @@ export interface LibraryRole {
   features(): Promise<readonly FeatureSpec[]>;
   /** Starts the servers that the options ask for. A refusal stops the agent. */
   serve(agent: Agent, options: AgentOptions): Promise<Result<Agent>>;
-  /** Reads what a removed member had, before its state moves aside and it joins as a new one. */
-  beforeRejoin(options: AgentOptions): Promise<Result<void>>;
 }

@@ -5,9 +5,8 @@ import { decodeGenesis } from '@hedgerow/core/internal/membership';
 import type { Agent, AgentOptions } from '../contract/agent.ts';
 import type { Log } from '../contract/log.ts';
 import { readMembershipEnd } from '../member/runtime/memberEnd.ts';
-import type { PortSharing } from '../member/runtime/parts.ts';
+import type { Parts, PortSharing } from '../member/runtime/parts.ts';
 import type { OpenedState, Store } from '../member/store/index.ts';
-import type { OwnRanges } from '../ranges/ownRanges.ts';
 import { detach } from '../support/bugs.ts';
 import { nextTurn } from '../support/turns.ts';
 import { warnProgram } from '../support/warnProgram.ts';
@@ -23,8 +22,9 @@ export interface RunningMember {
   readonly notes: Pick<Store, 'note' | 'putNotes'>;
   /** The program's logger. */
   readonly log: Log | undefined;
-  /** Only a peer has them. */
-  readonly ranges?: OwnRanges | undefined;
+  readonly parts: Parts;
+  /** Resolves when the member may have changed. Without it, a call that waits polls. */
+  readonly nextChange?: () => Promise<void>;
 }
 
 /** Starts the agent. Codes: `left`, `cannot-join`, and those of `createAgent`. */
@@ -60,7 +60,7 @@ export async function runMember(
     membership: { stateDir, genesis: store.identity.genesis, peers },
     notes: store,
     log,
-    ranges: parts.ranges,
+    parts,
   });
 }
 

@@ -10,7 +10,6 @@ import type { Agent } from '../contract/agent.ts';
 import type { PoolDefinition } from '../contract/ipam.ts';
 import type { AdditionPlan, PoolPlan, PoolReport } from '../contract/pools.ts';
 import { signerOf } from '../member/identity/keys/index.ts';
-import { nextStep } from '../ranges/peer.ts';
 import { changeUntilHeld } from './changeUntilHeld.ts';
 import { refuseAborted } from './errors.ts';
 import { becomeOperator } from './invitation.ts';
@@ -84,7 +83,7 @@ export async function checkSetPool(
 }
 
 function beginCall(
-  { agent, membership, ranges }: RunningMember,
+  { agent, membership, nextChange }: RunningMember,
   signal: AbortSignal,
 ): Result<CallContext> {
   if (signal.aborted) return refuseAborted();
@@ -92,7 +91,7 @@ function beginCall(
   if (!key.ok) return key;
   if (key.value === undefined)
     return refuse('not-allowed', 'A change of pools needs the authority key.');
-  const pause = () => (ranges ? nextStep({ ranges }) : sleep(pollIntervalMs));
+  const pause = nextChange ?? (() => sleep(pollIntervalMs));
   return ok({ agent, signer: signerOf(key.value), signal, pause });
 }
 

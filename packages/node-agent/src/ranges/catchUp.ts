@@ -3,13 +3,12 @@
  * have been replaced. Its own ranges never depend on this wait.
  */
 
-import type { Agent } from '../contract/agent.ts';
 import type { IpamOptions } from '../contract/ipam.ts';
 import type { Log } from '../contract/log.ts';
 import { formatList, nameOrId } from '../support/text.ts';
 import { warnProgram } from '../support/warnProgram.ts';
-import type { OwnRanges } from './ownRanges.ts';
-import { nextStep } from './peer.ts';
+import { nextStep, peerOf } from './peer.ts';
+import type { RunningMember } from '../library/runningMember.ts';
 
 /** The longest wait for the first message of another peer, in milliseconds. */
 const contactTimeoutMs = 5_000;
@@ -19,10 +18,11 @@ const maxPeersInWarning = 8;
 
 /** Returns once the peer has synchronized with another one. Warns if it reaches none. */
 export async function catchUp(
-  agent: Agent,
-  ranges: OwnRanges,
+  running: RunningMember,
   { join, signal, log }: IpamOptions,
 ): Promise<void> {
+  const { agent, ranges } = peerOf(running);
+  if (ranges.isNew) return;
   const { shell, env } = ranges.node;
   const others = agent
     .members()

@@ -11,7 +11,7 @@ import type { NodeReport } from '../contract/status.ts';
 import { refuseAborted } from '../library/errors.ts';
 import { createForgetter } from '../library/forgetLost.ts';
 import { becomeOperator } from '../library/invitation.ts';
-import { findLostReplica, waitUntilRemoved } from '../library/removeReplica.ts';
+import { findLostReplica, waitUntilRemoved } from '../library/removal.ts';
 import { nameOrId } from '../support/text.ts';
 import { checkActiveMember, checkPeerOpen, type Peer } from './peer.ts';
 

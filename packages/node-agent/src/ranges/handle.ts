@@ -5,7 +5,7 @@ import type { Piece } from '@hedgerow/core/internal/cluster';
 import { chainPools } from '@hedgerow/core/internal/pool';
 import type { IpamErrorCode, IpamResult } from '../contract/ipam.ts';
 import type { AddressRange, RangeAllocation, RangeScope, Ranges } from '../contract/ranges.ts';
-import { checkName } from '../ipam/handle.ts';
+import { checkName } from '../library/checkName.ts';
 import { endOnReturn } from '../library/endOnReturn.ts';
 import { withPeerCode } from '../library/errors.ts';
 import { foundingPools } from '../library/foundingPools.ts';

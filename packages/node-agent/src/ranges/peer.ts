@@ -13,6 +13,13 @@ export interface Peer extends RunningMember {
   readonly ranges: OwnRanges;
 }
 
+/** Finds the ranges of a member that runs `ranges()`. */
+export function peerOf(running: RunningMember): Peer {
+  const { ranges } = running.parts;
+  if (ranges === undefined) throw new Error('a peer started without ranges');
+  return { ...running, ranges, nextChange: () => nextStep({ ranges }) };
+}
+
 /** The limits of a wait for other peers. */
 export interface WaitOptions {
   readonly waitMs: number;

@@ -32,9 +32,8 @@ async function offerLoop(
   running: RunningMember,
   signal: AbortSignal,
 ): Promise<void> {
-  const { agent, ranges } = running;
-  if (ranges === undefined) return;
-  const { shell } = ranges.node;
+  const { agent } = running;
+  const { shell } = running.parts;
   const invite = createInviter(self);
   let listedMembers: readonly string[] = [];
   let recheckAtMs = 0;

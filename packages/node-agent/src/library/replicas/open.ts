@@ -4,12 +4,10 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { maxVoters } from '@hedgerow/core/internal/nameLog';
 import type { Agent } from '../../contract/agent.ts';
 import type { IpamOptions } from '../../contract/ipam.ts';
-import { startReconciling } from '../../ipam/reconcileList.ts';
 import { archiveMember, readStoredMember } from '../../member/setup/storedMember.ts';
 import { checkStateDirUnused } from '../../member/store/index.ts';
 import { defaultListen } from '../../member/transport/agentAddress.ts';
 import { preloadLibp2p } from '../../member/transport/index.ts';
-import { startOffering } from '../../ranges/unlisted.ts';
 import { refusePeerRemoved } from '../errors.ts';
 import type { Settings } from '../options.ts';
 import { lostMajorityAdvice } from '../quorumAdvice.ts';
@@ -23,6 +21,7 @@ import { pollReplicas } from './poll.ts';
 import { replacementEntries, startOnOwnPort } from './ports.ts';
 import { createLocalReplica, type LocalReplica } from './self.ts';
 import { retryUntilDone } from './waiting.ts';
+import type { ListSteps } from '../openSteps.ts';
 
 /** A replica that reopens waits at most this many milliseconds to learn whether it was removed meanwhile. */
 const removalCheckTimeoutMs = 3_000;
@@ -34,9 +33,10 @@ export async function openListedReplica(
   settings: Settings,
   list: ReplicaList,
   options: IpamOptions,
+  steps: ListSteps,
 ): Promise<Result<RunningMember>> {
   for (;;) {
-    const opened = await tryOpenReplica(settings, list, options);
+    const opened = await tryOpenReplica(settings, list, options, steps);
     if (opened.ok || opened.error.code !== 'just-removed') return opened;
   }
 }
@@ -46,13 +46,14 @@ async function tryOpenReplica(
   settings: Settings,
   list: ReplicaList,
   { cluster = 'ipam', signal = new AbortController().signal }: IpamOptions,
+  steps: ListSteps,
 ): Promise<Result<RunningMember>> {
   const { stateDir } = settings.agent;
   const created = createLocalReplica(settings, list);
   if (!created.ok) return created;
   const self = created.value;
   await preloadLibp2p();
-  const archiveResult = await archiveIfRemoved(self, signal);
+  const archiveResult = await archiveIfRemoved(self, steps, signal);
   if (!archiveResult.ok) return archiveResult;
   const isNew = checkStateDirUnused(stateDir).ok;
   const initOptions = { stateDir, cluster, pools: settings.pools };
@@ -61,11 +62,7 @@ async function tryOpenReplica(
   const started = await start(self, foundOrJoinResult.value);
   if (!started.ok) return started;
   self.running = started.value;
-  // Only the program knows whether a peer's ranges are still in use, so the list removes no peer.
-  const agent =
-    self.role.kind === 'peer'
-      ? startOffering(self, started.value)
-      : startReconciling(self, started.value);
+  const agent = steps.follow(self, started.value);
   const mustWait = isNew || self.notes.value.isFounding;
   const ready = mustWait
     ? await retryUntilDone(self, signal, () => checkJoined(self, agent, signal))
@@ -82,7 +79,7 @@ async function tryOpenReplica(
 }
 
 /** Moves the state of a removed member aside if its entry is listed, so that the replica joins as a new one. */
-async function archiveIfRemoved(self: LocalReplica, signal: AbortSignal): Promise<Result<void>> {
+async function archiveIfRemoved(self: LocalReplica, steps: ListSteps, signal: AbortSignal): Promise<Result<void>> {
   const { stateDir } = self.options;
   const stored = readStoredMember(stateDir);
   if (!stored.ok) return stored;
@@ -104,7 +101,7 @@ async function archiveIfRemoved(self: LocalReplica, signal: AbortSignal): Promis
       'This replica was removed, and `replicas` does not list it. Add its entry to join again, or stop it and erase its `stateDir`.',
     );
   self.log.info({ member }, 'this replica was removed but is listed: joining as a new member');
-  const saved = await self.role.beforeRejoin(self.options);
+  const saved = await steps.beforeRejoin(self.options);
   return saved.ok ? archiveMember(stateDir) : saved;
 }
 

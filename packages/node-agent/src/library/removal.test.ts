@@ -1,7 +1,7 @@
 import { ok, refuse } from '@hedgerow/core';
 import { expect, it } from 'vitest';
 import type { Agent } from '../contract/agent.ts';
-import { findLostReplica } from './removeReplica.ts';
+import { findLostReplica } from './removal.ts';
 
 type Reaction = 'answers' | 'is silent' | 'disconnects';
 

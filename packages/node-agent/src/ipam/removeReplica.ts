@@ -1,32 +1,21 @@
 /** Removes a replica by whichever of `leave` and `forget` applies, and waits for the outcome. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { lostMemberNamed, resolveMemberName } from '@hedgerow/core/internal/membership';
 import type { Agent } from '../contract/agent.ts';
 import type { ForgetReport } from '../contract/departures.ts';
 import type { IpamRemoval } from '../contract/ipam.ts';
 import { nameOrId } from '../support/text.ts';
 import { warnProgram } from '../support/warnProgram.ts';
-import { refuseAborted } from './errors.ts';
-import { createForgetter } from './forgetLost.ts';
+import { refuseAborted } from '../library/errors.ts';
+import { createForgetter } from '../library/forgetLost.ts';
 import {
   areVotesWithheld,
   awaitsVolumeConfirmation,
   eraseVolumesAdvice,
   movedVolumeAdvice,
   needsAloneOption,
-} from './quorumAdvice.ts';
-import type { RunningMember } from './runningMember.ts';
-
-/**
- * The longest wait for a replica's removal, in milliseconds. It must exceed three heartbeat intervals, because a
- * replica that lost power counts as running for that long.
- */
-const removalTimeoutMs = 300_000;
-const pollIntervalMs = 100;
-
-/** Advances a removal. Returns what the removal waits for, or undefined once it is complete. */
-type AdvanceRemoval = () => Promise<Result<string | undefined>>;
+} from '../library/quorumAdvice.ts';
+import type { RunningMember } from '../library/runningMember.ts';
+import { type AdvanceRemoval, findLostReplica, refuseAmbiguous, waitUntilRemoved } from '../library/removal.ts';
 
 /** Implements `Ipam.remove`. */
 export async function removeReplicas(
@@ -75,47 +64,6 @@ async function removeLostReplicas(
       `openIpam: after the forced removal of ${replicas.join(', ')}, ${eraseVolumesAdvice}`,
     );
   return outcome;
-}
-
-/** Finds a lost replica. Its successor may already have its name, so a shared name means the only unreachable member. */
-export async function findLostReplica(
-  agent: Agent,
-  replica: string,
-  signal: AbortSignal | undefined,
-): Promise<Result<ForgetReport>> {
-  const deadline = performance.now() + removalTimeoutMs;
-  for (;;) {
-    const found = agent.aboutForget(replica);
-    if (found.ok || found.error.code !== 'ambiguous') return found;
-    const unreachable = unreachableIdsByName(agent, replica);
-    const lost = lostMemberNamed(replica, agent.members(), (id) => unreachable.includes(id));
-    if (lost === undefined || performance.now() > deadline)
-      return refuseAmbiguous(agent, replica, found.error.message);
-    // After a power cut, the lost member seems connected for a while, and the unreachable one may be its successor.
-    if (await doConnectedAnswer(agent, replica)) return agent.aboutForget(lost);
-    await sleep(pollIntervalMs);
-    if (signal?.aborted) return refuseAborted();
-  }
-}
-
-async function doConnectedAnswer(agent: Agent, name: string): Promise<boolean> {
-  const connected = agent.status().peers.filter((each) => each.name === name && each.connected);
-  const answers = await Promise.all(connected.map(({ member }) => agent.askNode(member)));
-  return answers.every((answer) => answer !== undefined);
-}
-
-function unreachableIdsByName(agent: Agent, name: string): readonly string[] {
-  return agent
-    .status()
-    .peers.filter((each) => each.name === name && !each.connected && !each.apart && !each.gone)
-    .map(({ member }) => member);
-}
-
-function refuseAmbiguous(agent: Agent, name: string, message: string): Result<never> {
-  // Do not point to an unreachable replacement: the caller may be repeating the removal of its predecessor.
-  const isReused = resolveMemberName(name, agent.members()).kind === 'reused';
-  const ids = isReused ? '' : unreachableIdsByName(agent, name).join(', ');
-  return refuse('ambiguous', ids === '' ? message : `${message} Unreachable: ${ids}.`);
 }
 
 /** Refuses a forced removal that could never finish, because the remaining replicas do not vote. */
@@ -169,27 +117,6 @@ export async function removeReplica(
   }
   const step = found.ok ? createRemovalStep(agent, found.value.member) : () => leave(agent);
   return waitUntilRemoved(replica, signal, step);
-}
-
-/** Repeats `step` until the removal is complete. Codes: its own, and `unconfirmed`. */
-export async function waitUntilRemoved(
-  replica: string,
-  signal: AbortSignal | undefined,
-  step: AdvanceRemoval,
-  pause: () => Promise<void> = () => sleep(pollIntervalMs),
-): Promise<Result<void>> {
-  const deadline = performance.now() + removalTimeoutMs;
-  for (;;) {
-    const waiting = await step();
-    if (!waiting.ok) return waiting;
-    if (waiting.value === undefined) return ok(undefined);
-    await pause();
-    if (signal?.aborted || performance.now() > deadline)
-      return refuse(
-        'unconfirmed',
-        `The removal of ${replica} has not finished, and may still take effect. Repeat the call. Last state: ${waiting.value}`,
-      );
-  }
 }
 
 async function leave(agent: Agent): ReturnType<AdvanceRemoval> {
