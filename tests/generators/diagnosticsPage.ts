@@ -5,7 +5,6 @@ import {
   type Advice,
   alarms,
   type Catalogue,
-  findings,
   grantRefusals,
   recoveryActions,
   refusals,
@@ -13,7 +12,11 @@ import {
   waitingCatalogue,
   warnings,
 } from '@hedgerow/core/internal/diagnostics';
+import { agentFindings } from '../../packages/node-agent/src/cli/doctor/messages.ts';
 import { withFlagNames } from '../../packages/node-agent/src/cli/flagNames.ts';
+import { dnsFindings } from '../../packages/node-agent/src/dns/doctor/messages.ts';
+import { networkFindings } from '../../packages/node-agent/src/network/doctor/messages.ts';
+import { runtimeFindings } from '../../packages/node-agent/src/runtimes/doctor/messages.ts';
 import {
   alarmExamples,
   type Examples,
@@ -21,7 +24,7 @@ import {
   refusalExamples,
   waitingExamples,
 } from './diagnosticExamples.ts';
-import { findingExamples } from './findingExamples.ts';
+import { type FindingArguments, findingExamples } from './findingExamples.ts';
 import { warningExamples } from './warningExamples.ts';
 
 /** One code with its sample messages, as the command line words them. */
@@ -57,6 +60,15 @@ function renderCatalogue<Codes>(
   });
 }
 
+/** The findings of all features, in the order of their examples. */
+function renderFindings(): RenderedCode[] {
+  const findings = { ...agentFindings, ...networkFindings, ...runtimeFindings, ...dnsFindings };
+  const order = Object.keys(findingExamples);
+  return renderCatalogue<FindingArguments>(findings, findingExamples).sort(
+    (a, b) => order.indexOf(a.code) - order.indexOf(b.code),
+  );
+}
+
 /** The whole catalogue, in the sections of the page. */
 export const sections: readonly { heading: string; intro: string; entries: RenderedCode[] }[] = [
   {
@@ -81,7 +93,7 @@ export const sections: readonly { heading: string; intro: string; entries: Rende
     heading: 'Findings of doctor',
     intro:
       '`hedgerow doctor` reports the codes above and these. With `--json`, each fault in `findings` has `code`, `cause`, `args`, `severity` and `runbook`, and its remedy in `todo`. Some causes of a critical code are only warnings.',
-    entries: renderCatalogue(findings, findingExamples),
+    entries: renderFindings(),
   },
   {
     heading: 'Refusals of commands',

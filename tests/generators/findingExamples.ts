@@ -1,5 +1,8 @@
-// Sample arguments for every cause of doctor's findings.
-import type { FindingArguments } from '@hedgerow/core/internal/diagnostics';
+// Sample arguments for every cause of doctor's findings, in the order of the reference pages.
+import type { AgentFindingArguments } from '../../packages/node-agent/src/cli/doctor/messages.ts';
+import type { DnsFindingArguments } from '../../packages/node-agent/src/dns/doctor/messages.ts';
+import type { NetworkFindingArguments } from '../../packages/node-agent/src/network/doctor/messages.ts';
+import type { RuntimeFindingArguments } from '../../packages/node-agent/src/runtimes/doctor/messages.ts';
 import type { Examples } from './diagnosticExamples.ts';
 
 const [name, pool, bridge, detail, command] = ['birch', 'default', 'cni0', '<reason>', '<command>'];
@@ -12,6 +15,11 @@ const difference = { part: 'forwarding settings', changes: ['sysctl net/ipv4/ip_
 const plugin = '/opt/cni/bin/hedgerow-ipam';
 const path = '/etc/cni/net.d/10-pods.conflist';
 const [network, remedy] = ['the Docker network', '<remedy>'];
+
+export type FindingArguments = AgentFindingArguments &
+  DnsFindingArguments &
+  NetworkFindingArguments &
+  RuntimeFindingArguments;
 
 export const findingExamples: Examples<FindingArguments> = {
   'agent-down': {
@@ -95,6 +103,15 @@ export const findingExamples: Examples<FindingArguments> = {
     'slow-proxy': [{ bridge, command }],
     ipv6: [{ bridge, pool }],
   },
+  plugin: { missing: [{ directories: ['/opt/cni/bin'] }], broken: [{ path: plugin, detail }] },
+  network: {
+    none: [{ directories: ['/etc/cni/net.d'] }],
+    unreadable: [{ path, detail }],
+    'plugins-missing': [{ path, plugins: ['ptp'] }],
+    'other-run-directory': [{ path, runDir: '/run/other', agentRunDir: '/run/hedgerow' }],
+    'unknown-pools': [{ path, pools: ['lan'], known: [pool] }],
+    refused: [{ path, detail }],
+  },
   'packet-path': {
     attach: [{ network, detail, remedy }],
     'no-default-route': [{ network: path, destination: '0.0.0.0/0' }],
@@ -142,13 +159,4 @@ export const findingExamples: Examples<FindingArguments> = {
     ],
   },
   'kernel-module': { missing: [{ module: 'vxlan', remedy }] },
-  plugin: { missing: [{ directories: ['/opt/cni/bin'] }], broken: [{ path: plugin, detail }] },
-  network: {
-    none: [{ directories: ['/etc/cni/net.d'] }],
-    unreadable: [{ path, detail }],
-    'plugins-missing': [{ path, plugins: ['ptp'] }],
-    'other-run-directory': [{ path, runDir: '/run/other', agentRunDir: '/run/hedgerow' }],
-    'unknown-pools': [{ path, pools: ['lan'], known: [pool] }],
-    refused: [{ path, detail }],
-  },
 };

@@ -1,16 +1,16 @@
 /**
- * The catalogue of alarms, waiting codes, warnings, findings and refusals.
+ * The catalogue of alarms, waiting codes, warnings and refusals. The findings of `doctor` lie beside its checks.
  * Status, doctor, logs, the live map, the alert rules and the reference page render from it.
  * The CNI plugin must not import it: the agent passes finished messages to the plugin through the run directory.
  * @module
  */
 export { type AlarmArguments, alarms } from './alarms.ts';
 export { causesAndEffects, hiddenEntrySummary } from './causes.ts';
-export { type FindingArguments, findings } from './findings.ts';
 export { type GrantRefusalArguments, grantRefusals } from './grantRefusals.ts';
 export {
   endPinsCommand,
   loneBootSizes,
+  pluralize,
   replaceHostAdvice,
   shellSafeName,
   startAloneAdvice,
@@ -26,8 +26,8 @@ export { type RefusalArguments, refusals } from './refusals.ts';
 export {
   adviceFor,
   alarm,
+  conditionRenderer,
   diagnosticKey,
-  finding,
   forgetRefusalText,
   grantRefusal,
   libraryRemovalRefusal,
@@ -40,12 +40,14 @@ export {
   warning,
   warningText,
 } from './render.ts';
+export { risks } from './risks.ts';
 export { type LibraryKind, type MemberKind, type Terms, termsByKind } from './terms.ts';
 export type {
   Advice,
   Catalogue,
   Condition,
   Diagnostic,
+  NoArguments,
   ReportedDiagnostic,
   Wording,
 } from './types.ts';

@@ -2,7 +2,6 @@
 
 import { type Refusal, refuse } from '../result.ts';
 import { type AlarmArguments, alarms, alarmsIn } from './alarms.ts';
-import { type FindingArguments, findings } from './findings.ts';
 import { type GrantRefusalArguments, grantRefusals } from './grantRefusals.ts';
 import { adviceForPeer } from './peerAdvice.ts';
 import { type RefusalArguments, refusals, removalRefusalsIn } from './refusals.ts';
@@ -67,7 +66,8 @@ function riskForCause({ risk, riskyCauses }: CatalogueEntry, cause = ''): string
   return riskyCauses?.includes(cause) === false ? undefined : risk;
 }
 
-function conditionRenderer<Codes>(
+/** Creates the render function of a catalogue of warnings or findings. */
+export function conditionRenderer<Codes>(
   catalogue: Catalogue<Codes, Wording>,
 ): RenderDiagnostic<Codes, Condition> {
   return (code, cause, typedArgs) => {
@@ -85,9 +85,6 @@ function conditionRenderer<Codes>(
     };
   };
 }
-
-/** Renders a fault that `doctor` found. */
-export const finding: RenderDiagnostic<FindingArguments, Condition> = conditionRenderer(findings);
 
 /** Renders a warning or a piece of advice. */
 export const warning: RenderDiagnostic<WarningArguments, Condition> = conditionRenderer(warnings);

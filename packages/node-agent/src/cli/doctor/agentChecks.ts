@@ -1,6 +1,6 @@
 /** Checks of the agent: its service, directories, ports, peers, clocks and operators. */
 
-import { type Condition, finding, riskOf } from '@hedgerow/core/internal/diagnostics';
+import { type Condition, riskOf } from '@hedgerow/core/internal/diagnostics';
 import { noticesOf } from '../../contract/notices.ts';
 import type { Status } from '../../contract/status.ts';
 import {
@@ -18,7 +18,8 @@ import { familyOf } from '../../support/addresses.ts';
 import { formatList, plural, roundedDurationText } from '../../support/text.ts';
 import { checkConnections } from './connections.ts';
 import type { AgentFacts, DirectoryFacts, Facts } from './facts.ts';
-import { type Finding, faultFinding, okFinding, skippedFinding, toFinding } from './findings.ts';
+import { type Finding, okFinding, skippedFinding, toFinding } from './findings.ts';
+import { agentAdvice, agentFault } from './messages.ts';
 
 /** `doctor` reports a disk with fewer free bytes than this, because a busy node would fill it within hours. */
 const minFreeBytes = 100 * 1024 * 1024;
@@ -55,18 +56,18 @@ export function checkAgent(facts: Facts): readonly Finding[] {
     const downDetails = { hasRunDirectory: run.exists, canAllocate: agent.canAllocate === true };
     if (agent.startCommand !== undefined) {
       const command = enableAgentCommand(facts) ?? agent.startCommand;
-      return [faultFinding('agent-down', 'stopped', { command, ...downDetails })];
+      return [agentFault('agent-down', 'stopped', { command, ...downDetails })];
     }
     const detail = agent.problem ?? 'The agent is not responding.';
-    if (agent.isLibrary) return [faultFinding('agent-down', 'library', { detail })];
-    return [faultFinding('agent-down', 'no-answer', { detail, ...downDetails })];
+    if (agent.isLibrary) return [agentFault('agent-down', 'library', { detail })];
+    return [agentFault('agent-down', 'no-answer', { detail, ...downDetails })];
   }
   if (isRemoved(status)) return removalFindings(status);
   const isIsolatedHost = status.state === 'isolated' && servesContainers(status);
   const slowNotices = noticesOf(status).host.filter(({ code }) => code === 'slow');
   const faults = [
     ...allocationFaults(status, agent),
-    ...(isIsolatedHost ? [faultFinding('peer', 'isolated', {})] : []),
+    ...(isIsolatedHost ? [agentFault('peer', 'isolated', {})] : []),
     ...unreachableSpaceFaults(status, agent),
     ...status.alarms.map((alarm) => toFinding('problem', alarm)),
     ...status.waiting
@@ -75,14 +76,14 @@ export function checkAgent(facts: Facts): readonly Finding[] {
     ...slowNotices.map((each) => toFinding('warning', each)),
   ];
   if (status.version !== version) {
-    faults.push(faultFinding('version', 'agent', { version: status.version, ownVersion: version }));
+    faults.push(agentFault('version', 'agent', { version: status.version, ownVersion: version }));
   }
   const healthyFinding = okFinding(
     `${status.name} is ${status.state}, up ${roundedDurationText(status.upMs)}`,
   );
   const disabledPoolFindings = status.pools
     .filter((pool) => pool.disabled === true)
-    .map(({ name }) => faultFinding('pool-disabled', 'disabled', { pool: name }));
+    .map(({ name }) => agentFault('pool-disabled', 'disabled', { pool: name }));
   return [...(faults.length > 0 ? faults : [healthyFinding]), ...disabledPoolFindings];
 }
 
@@ -140,7 +141,7 @@ export function checkDirectories({
 }: Facts): readonly Finding[] {
   const creators = { state: '"hedgerow up"', run: 'the agent' };
   return [
-    ...(isUpUnfinished ? [faultFinding('up-unfinished', 'interrupted', {})] : []),
+    ...(isUpUnfinished ? [agentFault('up-unfinished', 'interrupted', {})] : []),
     ...(status !== undefined && !state.exists
       ? [skippedFinding(`the agent's state directory is not ${config.state}: name it with --state`)]
       : checkDirectory('state directory', config.state, state, creators.state)),
@@ -155,7 +156,7 @@ function checkDirectory(
   creator: string,
 ): readonly Finding[] {
   if (directoryProblem !== undefined)
-    return [faultFinding('directory', 'unusable', { detail: directoryProblem })];
+    return [agentFault('directory', 'unusable', { detail: directoryProblem })];
   if (!exists)
     return [skippedFinding(`the ${what} ${path} does not exist yet: ${creator} will create it`)];
   const { freeBytes = minFreeBytes, freeFiles = minFreeInodes } = disk ?? {};
@@ -165,22 +166,22 @@ function checkDirectory(
   if (!lacksBytes && !lacksFiles) return [okFinding(`${what} ${path}`)];
   const freeText = lacksFiles ? `${freeFiles} files` : `${freeBytes >> 20} MiB`;
   const cause = freeBytes === 0 || freeFiles === 0 ? 'full' : 'nearly-full';
-  return [faultFinding('directory', cause, { what, path, left: freeText })];
+  return [agentFault('directory', cause, { what, path, left: freeText })];
 }
 
 /** Checks that a running agent listens on its ports, and that they are free otherwise. An address that this host lacks comes first. */
 export function checkPorts({ ports, agent, foreignListen = [] }: Facts): readonly Finding[] {
   if (foreignListen.length > 0)
-    return foreignListen.map((address) => faultFinding('port', 'foreign', { address }));
+    return foreignListen.map((address) => agentFault('port', 'foreign', { address }));
   return ports.map(({ address, answers, lacksIpv6 }) => {
     if (lacksIpv6) return skippedFinding(`${address} is untested, because IPv6 is off on lo`);
     if (agent.status !== undefined) {
       return answers
         ? okFinding(`the agent listens on ${address}`)
-        : faultFinding('port', 'closed', { address });
+        : agentFault('port', 'closed', { address });
     }
     if (!answers) return okFinding(`${address} is free for the agent`);
-    return faultFinding('port', 'in-use', { address });
+    return agentFault('port', 'in-use', { address });
   });
 }
 
@@ -210,7 +211,7 @@ function checkUnconnectedPeers({ agent, dialAttempts }: Facts): readonly Finding
     const detail = 'it announces no address';
     if (silent.length > 0)
       return silent.map(({ name, member }) =>
-        faultFinding('peer', 'unreachable', { target: name || member, detail }),
+        agentFault('peer', 'unreachable', { target: name || member, detail }),
       );
     return [
       okFinding(others.length === 0 ? 'no other host is known' : 'all other hosts are connected'),
@@ -219,10 +220,9 @@ function checkUnconnectedPeers({ agent, dialAttempts }: Facts): readonly Finding
   return dialAttempts.map(({ name, address, problem: why }) => {
     const target = name === '' ? address : `${name} at ${address}`;
     const port = Number(address.split(':').at(-1));
-    if (why !== undefined)
-      return faultFinding('peer', 'unreachable', { target, detail: why, port });
+    if (why !== undefined) return agentFault('peer', 'unreachable', { target, detail: why, port });
     if (agent.status === undefined) return okFinding(`${target} answers`);
-    return faultFinding('peer', 'not-connected', { target, detail: lastDialError(agent, name) });
+    return agentFault('peer', 'not-connected', { target, detail: lastDialError(agent, name) });
   });
 }
 
@@ -250,9 +250,8 @@ export function checkClocks({ agent }: Facts): readonly Finding[] {
   });
   // The majority decides which clock is wrong. This node's own clock counts too, so two hosts always tie.
   const agreeingClockCount = reportingNodes.length - skewed.length + 1;
-  if (skewed.length === agreeingClockCount)
-    return [faultFinding('clock', 'undecided', { offsets })];
-  return [faultFinding('clock', 'skewed', { offsets, isOwn: skewed.length > agreeingClockCount })];
+  if (skewed.length === agreeingClockCount) return [agentFault('clock', 'undecided', { offsets })];
+  return [agentFault('clock', 'skewed', { offsets, isOwn: skewed.length > agreeingClockCount })];
 }
 
 /** Waiting codes under which a node opens no block. */
@@ -262,12 +261,12 @@ const noNewBlockWaitCodes: ReadonlySet<string> = new Set(['start', 'quorum', 'st
 function allocationFaults(status: Status, { unconfirmed }: AgentFacts): readonly Finding[] {
   const { hasOpenBlock, waiting } = status;
   const hasPlan = status.recovery !== undefined;
-  if (unconfirmed === true) return [faultFinding('no-allocation', 'unconfirmed', { hasPlan })];
+  if (unconfirmed === true) return [agentFault('no-allocation', 'unconfirmed', { hasPlan })];
   const args = { hasPlan, ...(!servesContainers(status) && { hasNoContainers: true }) };
   if (hasOpenBlock === false && waiting.some(({ code }) => noNewBlockWaitCodes.has(code)))
-    return [faultFinding('no-allocation', 'no-block', args)];
+    return [agentFault('no-allocation', 'no-block', args)];
   return poolsWithoutAddress(waiting, status).map((pool) =>
-    faultFinding('no-allocation', 'no-address', { pool, ...args }),
+    agentFault('no-allocation', 'no-address', { pool, ...args }),
   );
 }
 
@@ -289,9 +288,7 @@ function unreachableSpaceFaults(
     byPool.set(pool, (byPool.get(pool) ?? 0) + addresses);
   if (byPool.size === 0) return [];
   const pools = Object.fromEntries(byPool);
-  return [
-    faultFinding('space-unreachable', 'held', { count: holders.length, pools, hasPlan: true }),
-  ];
+  return [agentFault('space-unreachable', 'held', { count: holders.length, pools, hasPlan: true })];
 }
 
 /** Checks whether membership depends on one node or one key. */
@@ -330,14 +327,12 @@ export function checkOverlaps(facts: Facts): readonly Finding[] {
 export function checkOfflineBlocks({ agent, isPinningUnset }: Facts): readonly Finding[] {
   const { offline, peers = [], pools = [] } = agent.status ?? {};
   if (offline?.pinAwaits !== undefined)
-    return [
-      toFinding('ok', finding('no-offline-blocks', 'awaited', { awaited: offline.pinAwaits })),
-    ];
+    return [agentAdvice('no-offline-blocks', 'awaited', { awaited: offline.pinAwaits })];
   if (!isPinningUnset || offline?.pinned !== undefined || peers.length === 0) return [];
-  if (offline !== undefined) return [toFinding('ok', finding('no-offline-blocks', 'unpinned', {}))];
+  if (offline !== undefined) return [agentAdvice('no-offline-blocks', 'unpinned', {})];
   if (pools.every(({ prefix, blockLength }) => blockLength === (familyOf(prefix) === 4 ? 32 : 128)))
     return [];
-  return [toFinding('ok', finding('no-offline-blocks', 'unset', {}))];
+  return [agentAdvice('no-offline-blocks', 'unset', {})];
 }
 
 /** Advises a larger pool if containers run here in one whose addresses are not available after a lone boot. */
@@ -351,6 +346,6 @@ export function checkSmallPools({ agent: { status } }: Facts): readonly Finding[
     const isAffected = waitingCount > 0 || status.blockedPools?.includes(pool);
     if (!details.isTooSmallForOffline || !isAffected) return [];
     const args = { pool, family: familyOf(prefix) };
-    return toFinding('ok', finding('no-offline-blocks', 'small-pool', args));
+    return agentAdvice('no-offline-blocks', 'small-pool', args);
   });
 }

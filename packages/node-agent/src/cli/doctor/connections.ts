@@ -4,7 +4,8 @@ import { ufwBlocksTcp } from '../../network/doctor/firewall/ufw.ts';
 import { nameOrId } from '../../support/text.ts';
 import { endpointOf, tryConnect } from './dial.ts';
 import type { ClosedPort, Facts } from './facts.ts';
-import { type Finding, faultFinding } from './findings.ts';
+import type { Finding } from './findings.ts';
+import { agentFault } from './messages.ts';
 
 /** Opens a new TCP connection to each host that answers the agent, and returns the ports that accept none. */
 export async function findClosedPorts(
@@ -36,11 +37,11 @@ export function checkConnections(facts: Facts): readonly Finding[] {
       (probe) => probe.name === name && probe.addresses.length > 0 && probe.answered.length === 0,
     );
   return [
-    ...unresponsiveHosts(facts).map((name) => faultFinding('peer', 'unresponsive', { name })),
+    ...unresponsiveHosts(facts).map((name) => agentFault('peer', 'unresponsive', { name })),
     ...closedPorts
       .filter(({ name }) => !dropsAllPackets(name))
-      .map((closed) => faultFinding('peer', 'port-closed', closed)),
-    ...portsClosedByUfw(facts).map((port) => faultFinding('peer', 'ufw-blocks', { port })),
+      .map((closed) => agentFault('peer', 'port-closed', closed)),
+    ...portsClosedByUfw(facts).map((port) => agentFault('peer', 'ufw-blocks', { port })),
   ];
 }
 

@@ -1,8 +1,9 @@
-/** The results of checks. Every fault comes from the diagnostics catalogue, and carries its code. */
+/** The results of checks. Every fault comes from a catalogue, and carries its code. */
 import {
+  type Catalogue,
   type Condition,
-  type FindingArguments,
-  finding,
+  conditionRenderer,
+  type Wording,
 } from '@hedgerow/core/internal/diagnostics';
 
 /** One result of a check. Faults and advice have a code. Advice has the level `ok`. */
@@ -19,13 +20,28 @@ export interface FindingWithCheckName extends Finding {
   readonly check: string;
 }
 
-/** A fault that `doctor` found itself. */
-export function faultFinding<
-  Code extends keyof FindingArguments,
-  Cause extends keyof FindingArguments[Code] & string,
->(code: Code, cause: Cause, args: FindingArguments[Code][Cause]): Finding {
-  const found = finding(code, cause, args);
-  return toFinding(found.severity === 'critical' ? 'problem' : 'warning', found);
+/** The steps of a finding whose remedy says all. */
+export const applyRemedySteps: readonly string[] = [
+  'Apply the remedy that `hedgerow doctor` prints, and run it again.',
+];
+
+/** Renders a fault that `doctor` found itself. */
+export type FaultRenderer<Codes> = <
+  Code extends keyof Codes & string,
+  Cause extends keyof Codes[Code] & string,
+>(
+  code: Code,
+  cause: Cause,
+  args: Codes[Code][Cause],
+) => Finding;
+
+/** Creates the renderer of a catalogue. A critical fault is a problem, and so makes `doctor` fail. */
+export function faultRenderer<Codes>(catalogue: Catalogue<Codes, Wording>): FaultRenderer<Codes> {
+  const render = conditionRenderer(catalogue);
+  return (code, cause, args) => {
+    const found = render(code, cause, args);
+    return toFinding(found.severity === 'critical' ? 'problem' : 'warning', found);
+  };
 }
 
 /** An alarm, a waiting entry or a warning as a finding. */

@@ -1,8 +1,9 @@
 /** Turns the results of the DNS lookups in `hedgerow.internal` into findings. */
 import type { Facts } from '../../cli/doctor/facts.ts';
-import { type Finding, faultFinding, okFinding, toFinding } from '../../cli/doctor/findings.ts';
+import { type Finding, okFinding, toFinding } from '../../cli/doctor/findings.ts';
 import { isDnsUnitDisabled } from '../../runtimes/doctor/services.ts';
 import type { ContainerLookup } from './facts.ts';
+import { dnsFault } from './messages.ts';
 
 /** Reports the agent's warnings about names, and the results of the lookups. */
 export function checkNames(
@@ -22,11 +23,10 @@ function checkLookups({
   if (lookup === undefined) return [];
   if (lookup.failure !== undefined) {
     if (isDnsUnitDisabled({ services })) return [];
-    if (names?.hasStrictForwardPorts)
-      return [faultFinding('dns-lookup', 'strict-forward-ports', {})];
+    if (names?.hasStrictForwardPorts) return [dnsFault('dns-lookup', 'strict-forward-ports', {})];
     const directory = names?.apparmorDeniedDir;
     return directory !== undefined && lookup.failure === 'ENOTFOUND'
-      ? [faultFinding('dns-lookup', 'apparmor', { directory })]
+      ? [dnsFault('dns-lookup', 'apparmor', { directory })]
       : [failedFinding('this host', lookup.failure)];
   }
   const networkFindings = packets.flatMap(({ label: origin, lookup: result }) => {
@@ -52,21 +52,21 @@ function resolvedFinding(origin: string): Finding {
 }
 
 function failedFinding(origin: string, detail: string): Finding {
-  return faultFinding('dns-lookup', 'failed', { origin, detail });
+  return dnsFault('dns-lookup', 'failed', { origin, detail });
 }
 
 function checkContainerLookups(lookups: readonly ContainerLookup[]): readonly Finding[] {
   const faults = lookups.flatMap((each) => {
     if (each.outcome === 'resolves') return [];
     if (each.outcome === 'unnamed')
-      return faultFinding('dns-lookup', 'unnamed', { address: each.address });
+      return dnsFault('dns-lookup', 'unnamed', { address: each.address });
     if (each.outcome === 'internal') {
       const { name, server } = each;
-      return faultFinding('dns-lookup', 'internal', { name, ...(server && { server }) });
+      return dnsFault('dns-lookup', 'internal', { name, ...(server && { server }) });
     }
     const { name, detail } = each;
-    if (each.outcome === 'stale') return faultFinding('dns-lookup', 'stale', { name, detail });
-    return faultFinding('dns-lookup', 'name-server', { name, detail, servers: each.servers });
+    if (each.outcome === 'stale') return dnsFault('dns-lookup', 'stale', { name, detail });
+    return dnsFault('dns-lookup', 'name-server', { name, detail, servers: each.servers });
   });
   if (faults.length > 0 || lookups.length === 0) return faults;
   return [okFinding('running containers resolve their own names')];

@@ -4,13 +4,7 @@ import { isIP } from 'node:net';
 import { prefixOf } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Facts } from '../../cli/doctor/facts.ts';
-import {
-  type Finding,
-  faultFinding,
-  okFinding,
-  skippedFinding,
-  toFinding,
-} from '../../cli/doctor/findings.ts';
+import { type Finding, okFinding, skippedFinding, toFinding } from '../../cli/doctor/findings.ts';
 import { defaultExportTable } from '../../contract/routing.ts';
 import type { Status } from '../../contract/status.ts';
 import { familyOf } from '../../support/addresses.ts';
@@ -21,6 +15,7 @@ import { innerVxlanPort, wireguardDeviceName } from '../tunnel/carrier.ts';
 import { type ForwardChain, firewalldCommand, predictVerdict } from './firewall/chains.ts';
 import { findBlockingDropRule } from './firewall/restrictions.ts';
 import { ufwBlocks } from './firewall/ufw.ts';
+import { networkFault } from './messages.ts';
 import type { ProbedPaths } from './packets/types.ts';
 import { areShadowed } from './shadowedAddresses.ts';
 
@@ -40,7 +35,7 @@ export function checkForwarding({ pools, sysctls }: Facts): readonly Finding[] {
   return [...families].sort().map((family) => {
     const name = forwardingSysctls[family];
     if (sysctls[name] !== '0') return okFinding(`${name} is on`);
-    return faultFinding('forwarding-off', 'sysctl', { family, setting: name });
+    return networkFault('forwarding-off', 'sysctl', { family, setting: name });
   });
 }
 
@@ -56,7 +51,7 @@ export function checkRoutes({
   overlaps,
 }: Facts): readonly Finding[] {
   if (routes.problem !== undefined)
-    return [faultFinding('routing', 'unreadable', { detail: routes.problem })];
+    return [networkFault('routing', 'unreadable', { detail: routes.problem })];
   const others = agent.nodes?.filter(({ state, owned }) => state !== 'here' && owned.length > 0);
   const missing = agent.status?.waiting.filter(({ code }) => code.startsWith('route')) ?? [];
   const { status } = agent;
@@ -77,8 +72,8 @@ export function checkRoutes({
   if (others.length === 0) return [okFinding('no other host has containers')];
   if (pools.length > 0 && pools.every((pool) => pool.routes === 'none'))
     return [okFinding('no pool needs routes between hosts')];
-  if (!routeModeOf(config).writesRoutes) return [faultFinding('routing', 'off', {})];
-  return [faultFinding('routing', 'not-restarted', { mode: config.routes })];
+  if (!routeModeOf(config).writesRoutes) return [networkFault('routing', 'off', {})];
+  return [networkFault('routing', 'not-restarted', { mode: config.routes })];
 }
 
 /** One finding for each address family in which the member has a live address. */
@@ -102,7 +97,7 @@ function checkProbe(
   if (isOtherMode && waiting.some(({ cause }) => cause === 'encryption')) return [];
   if (isOtherMode || probe.port !== tunnel?.port) {
     const mode = modeText(probe.mode, probe.port);
-    return [faultFinding('routing', 'modes-differ', { name, mode, ownMode })];
+    return [networkFault('routing', 'modes-differ', { name, mode, ownMode })];
   }
   let hint =
     'check that its containers have a default route. Use routes: vxlan if the network between the hosts drops pool addresses';
@@ -120,8 +115,8 @@ function checkProbe(
     if (areShadowed(overlaps, probedAddresses))
       return skippedFinding(`the path to ${name} is untested until the overlap is removed`);
     if (tunnel && chains.some((chain) => ufwBlocks(chain, 'udp', tunnel.port)))
-      return faultFinding('routing', 'ufw-blocks', { name, port: tunnel.port });
-    return faultFinding('routing', 'no-answer', {
+      return networkFault('routing', 'ufw-blocks', { name, port: tunnel.port });
+    return networkFault('routing', 'no-answer', {
       name,
       addresses: probedAddresses,
       mode: ownMode,
@@ -142,7 +137,7 @@ export function checkBridges({ cni, pools, sysctls }: Facts): readonly Finding[]
     const { arp, delay } = bridgeSysctls(bridge);
     const ipv6Pools = shared.filter((pool) => familyOf(pool.prefix) === 6);
     const findings = ipv6Pools.map(({ name }) =>
-      faultFinding('bridge', 'ipv6', { bridge, pool: name }),
+      networkFault('bridge', 'ipv6', { bridge, pool: name }),
     );
     if (ipv6Pools.length === shared.length) return findings;
     const hasProxyDelay = !['0', ''].includes(sysctls[delay] ?? '');
@@ -154,11 +149,11 @@ export function checkBridges({ cni, pools, sysctls }: Facts): readonly Finding[]
     }
     if (sysctls[arp] === '0') {
       const command = `sysctl -w ${shellQuote(arp)}=1${hasProxyDelay ? ` ${shellQuote(delay)}=0` : ''}`;
-      return [...findings, faultFinding('bridge', 'no-proxy', { bridge, command })];
+      return [...findings, networkFault('bridge', 'no-proxy', { bridge, command })];
     }
     if (hasProxyDelay) {
       const command = `sysctl -w ${shellQuote(delay)}=0`;
-      return [...findings, faultFinding('bridge', 'slow-proxy', { bridge, command })];
+      return [...findings, networkFault('bridge', 'slow-proxy', { bridge, command })];
     }
     return [...findings, okFinding(`${bridge} answers ARP for containers of other hosts`)];
   });
@@ -187,7 +182,7 @@ function checkChain(chain: ForwardChain, { name, prefix: text }: Pool): readonly
   if (verdict === 'accepted') return [];
   const blockingRule = verdict === 'dropped' ? findBlockingDropRule(chain, prefix) : undefined;
   if (blockingRule)
-    return [faultFinding('firewall', 'rule-drops', { ...blockingRule, pool: name })];
+    return [networkFault('firewall', 'rule-drops', { ...blockingRule, pool: name })];
   const { program, label, policy } = chain;
   const where = `${label} of ${program}${policy === 'drop' ? ' (policy DROP)' : ''}`;
   const nftFamily = prefix.family === 4 ? 'ip' : 'ip6';
@@ -197,5 +192,5 @@ function checkChain(chain: ForwardChain, { name, prefix: text }: Pool): readonly
       : `${program} -I FORWARD -s ${text} -d ${text} -j ACCEPT`;
   const remedy = firewalldCommand(chain, text) ?? { command: insertCommand };
   const cause = verdict === 'dropped' ? 'drops' : 'may-drop';
-  return [faultFinding('firewall', cause, { chain: where, pool: name, ...remedy })];
+  return [networkFault('firewall', cause, { chain: where, pool: name, ...remedy })];
 }

@@ -1,6 +1,7 @@
 /** Checks that the pools with `isolated=true` are as separate as their user expects. */
 import type { Facts } from '../../cli/doctor/facts.ts';
-import { type Finding, faultFinding, okFinding } from '../../cli/doctor/findings.ts';
+import { type Finding, okFinding } from '../../cli/doctor/findings.ts';
+import { networkFault } from './messages.ts';
 
 /** Reports an agent that writes no rules, and each network that joins an isolated pool with an open one. */
 export function checkIsolation(facts: Facts): readonly Finding[] {
@@ -17,7 +18,7 @@ export function checkIsolation(facts: Facts): readonly Finding[] {
       ({ name }) => names.includes(name) && !isolated.includes(name),
     )?.name;
     return isolatedPool && unisolatedPool
-      ? faultFinding('isolation', 'open-pool', {
+      ? networkFault('isolation', 'open-pool', {
           network,
           closed: isolatedPool,
           open: unisolatedPool,
@@ -25,7 +26,7 @@ export function checkIsolation(facts: Facts): readonly Finding[] {
       : [];
   });
   if (agent.status?.routes === 'none' && kernel === undefined)
-    faults.push(faultFinding('isolation', 'unmanaged', { pools: isolated }));
+    faults.push(networkFault('isolation', 'unmanaged', { pools: isolated }));
   // `checkKernel` reports missing rules.
   const hasRules = kernel?.every(
     ({ part }) => part !== 'rules between pools' && part !== 'packet filter',

@@ -1,7 +1,7 @@
 /** Compares the kernel with the desired state that the agent has written to the run directory. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Facts } from '../../cli/doctor/facts.ts';
-import { type Finding, faultFinding, okFinding } from '../../cli/doctor/findings.ts';
+import { type Finding, okFinding } from '../../cli/doctor/findings.ts';
 import type { Host } from '../../cli/system/host.ts';
 import {
   type KernelDifference,
@@ -15,6 +15,7 @@ import {
   missingModules,
   wireguardTrial,
 } from '../setup/kernelModules.ts';
+import { networkFault } from './messages.ts';
 
 /** How long `doctor` waits for a running agent to repair a difference. A busy host needs several seconds. */
 const repairTimeoutMs = 8_000;
@@ -64,11 +65,11 @@ export function checkKernel({ kernel, pools, agent: { status } }: Facts): readon
     if (changes.length === 0)
       return [
         {
-          ...faultFinding('kernel-state', 'unreadable', { part, detail: failure ?? '' }),
+          ...networkFault('kernel-state', 'unreadable', { part, detail: failure ?? '' }),
           level: 'warning',
         },
       ];
-    const found = faultFinding('kernel-state', 'differs', { part, changes, detail: failure });
+    const found = networkFault('kernel-state', 'differs', { part, changes, detail: failure });
     const separatesPools = part === 'packet filter' && pools.some(({ isolated }) => isolated);
     return [
       protectiveParts.includes(part) && !separatesPools ? { ...found, level: 'warning' } : found,

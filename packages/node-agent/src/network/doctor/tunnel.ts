@@ -1,7 +1,8 @@
 /** Reports where the tunnel sends, and the reasons for which its packets may not arrive there. */
 import { isIP } from 'node:net';
 import type { Facts } from '../../cli/doctor/facts.ts';
-import { type Finding, faultFinding, okFinding } from '../../cli/doctor/findings.ts';
+import { type Finding, okFinding } from '../../cli/doctor/findings.ts';
+import { networkFault } from './messages.ts';
 import { areShadowed } from './shadowedAddresses.ts';
 
 /** The most endpoints that `doctor` prints. */
@@ -29,7 +30,7 @@ export function checkTunnel({
   const findings = vpn.map(({ device, address, up }) =>
     up
       ? okFinding(`the tunnel uses the VPN on ${device} (${address})`)
-      : faultFinding('routing', 'vpn-down', { device, address }),
+      : networkFault('routing', 'vpn-down', { device, address }),
   );
   for (const { name, address, connectedAt, hasHandshake } of peers) {
     const isSilent = probes.some(
@@ -40,12 +41,12 @@ export function checkTunnel({
         !areShadowed(overlaps, probe.addresses),
     );
     if (isSilent && hasHandshake === false)
-      findings.push(faultFinding('routing', 'no-handshake', { name, address, port }));
+      findings.push(networkFault('routing', 'no-handshake', { name, address, port }));
     const connected = connectedAt.find((each) => isIP(each) === isIP(address));
     // Suggest another endpoint only for a silent member, and never with a VPN, because the tunnel would then bypass it.
     if (!isSilent || vpn.length > 0) continue;
     if (connected !== undefined && !connectedAt.includes(address))
-      findings.push(faultFinding('routing', 'other-endpoint', { name, address, connected }));
+      findings.push(networkFault('routing', 'other-endpoint', { name, address, connected }));
   }
   if (peers.length === 0) return findings;
   const listed = peers

@@ -1,11 +1,8 @@
 /** What container runtimes need: the plugin, and a network that names it. */
 import type { Facts } from '../../cli/doctor/facts.ts';
-import {
-  type Finding,
-  faultFinding,
-  okFinding,
-  skippedFinding,
-} from '../../cli/doctor/findings.ts';
+import { type Finding, okFinding, skippedFinding } from '../../cli/doctor/findings.ts';
+import { agentFault } from '../../cli/doctor/messages.ts';
+import { runtimeFault } from './messages.ts';
 
 function notMountedFindings(what: string, flag: string): readonly Finding[] {
   return [
@@ -22,12 +19,12 @@ export function checkPlugin({ cni, version, runtimes }: Facts): readonly Finding
   if (isUnused && cni.networks.length === 0) return [];
   if (cni.binDirs.length === 0) return notMountedFindings('CNI plugin', '--bin-dir');
   if (cni.plugins.length === 0)
-    return [faultFinding('plugin', 'missing', { directories: cni.binDirs })];
+    return [runtimeFault('plugin', 'missing', { directories: cni.binDirs })];
   return cni.plugins.map((plugin) => {
     const { path, problem: why, version: pluginVersion = '' } = plugin;
-    if (why !== undefined) return faultFinding('plugin', 'broken', { path, detail: why });
+    if (why !== undefined) return runtimeFault('plugin', 'broken', { path, detail: why });
     if (pluginVersion === version) return okFinding(`${path}, version ${pluginVersion}`);
-    return faultFinding('version', 'plugin', { path, version: pluginVersion, ownVersion: version });
+    return agentFault('version', 'plugin', { path, version: pluginVersion, ownVersion: version });
   });
 }
 
@@ -44,18 +41,18 @@ export function checkNetworks({
   if (runtimes !== undefined && cni.networks.length === 0) return [];
   if (cni.confDirs.length === 0) return notMountedFindings('CNI network', '--conf-dir');
   if (cni.networks.length === 0)
-    return [faultFinding('network', 'none', { directories: cni.confDirs })];
+    return [runtimeFault('network', 'none', { directories: cni.confDirs })];
   return cni.networks.map(({ file: path, problem, missing, runDir, refusal, pools: wanted }) => {
     if (problem !== undefined)
-      return faultFinding('network', 'unreadable', { path, detail: problem });
+      return runtimeFault('network', 'unreadable', { path, detail: problem });
     if (missing.length > 0 && cni.binDirs.length > 0)
-      return faultFinding('network', 'plugins-missing', {
+      return runtimeFault('network', 'plugins-missing', {
         path,
         plugins: missing,
         advice: pluginAdvice,
       });
     if (runDir !== undefined && runDir !== config.run)
-      return faultFinding('network', 'other-run-directory', {
+      return runtimeFault('network', 'other-run-directory', {
         path,
         runDir,
         agentRunDir: config.run,
@@ -63,8 +60,8 @@ export function checkNetworks({
     const known = pools.map(({ name }) => name);
     const unknown = wanted.filter((name) => !known.includes(name));
     if (known.length > 0 && unknown.length > 0)
-      return faultFinding('network', 'unknown-pools', { path, pools: unknown, known });
-    if (refusal !== undefined) return faultFinding('network', 'refused', { path, detail: refusal });
+      return runtimeFault('network', 'unknown-pools', { path, pools: unknown, known });
+    if (refusal !== undefined) return runtimeFault('network', 'refused', { path, detail: refusal });
     return okFinding(path);
   });
 }

@@ -2,12 +2,13 @@
 import { covers, formatPrefix, type Prefix, prefixOf } from '@hedgerow/core/address';
 import type { FencedPool } from '@hedgerow/core/internal/fence';
 import type { DriverlessNetwork, Facts } from '../../cli/doctor/facts.ts';
-import { type Finding, faultFinding } from '../../cli/doctor/findings.ts';
+import type { Finding } from '../../cli/doctor/findings.ts';
 import type { Host } from '../../cli/system/host.ts';
 import { parseRanges } from '../../cli/system/ranges.ts';
 import type { StatusNotice } from '../../contract/status.ts';
 import { servesContainersIn } from '../../member/wording/overlapOutage.ts';
 import { bridgeOf, type DockerNetwork } from '../setup/docker.ts';
+import { runtimeFault } from './messages.ts';
 import { recreationRemedy } from './recreateNetwork.ts';
 
 /** Asks Docker only if `up` has found it, or if the agent has seen one of its bridges in a pool. */
@@ -72,7 +73,7 @@ function findConflict(
 
 /** Reports each such network as a problem, because every host that has it allocates the same addresses. */
 export function checkDriverlessNetworks({ driverless = [] }: Facts): readonly Finding[] {
-  return driverless.map(({ device: _, ...args }) => faultFinding('runtime', 'no-driver', args));
+  return driverless.map(({ device: _, ...args }) => runtimeFault('runtime', 'no-driver', args));
 }
 
 /** True for the agent's warning about the bridge of a network that `checkDriverlessNetworks` reports. */

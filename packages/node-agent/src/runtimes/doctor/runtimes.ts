@@ -1,13 +1,15 @@
 /** Checks what containers need of the installed software: a network in each runtime, the firewall rules of Docker, and kernel modules. */
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Facts, RuntimeFacts, RuntimeNetwork } from '../../cli/doctor/facts.ts';
-import { type Finding, faultFinding, okFinding } from '../../cli/doctor/findings.ts';
+import { type Finding, okFinding } from '../../cli/doctor/findings.ts';
 import { type Host, hasService } from '../../cli/system/host.ts';
 import { predictVerdict, sampleOutsideAddress } from '../../network/doctor/firewall/chains.ts';
+import { networkFault } from '../../network/doctor/messages.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { gatherNetworks } from '../setup/networks.ts';
 import { networkName, type StoredNetwork } from '../setup/runtime.ts';
 import { recordedRuntimes } from '../setup/runtimeRecord.ts';
+import { runtimeFault } from './messages.ts';
 import { gatherStoppedContainers } from './stoppedContainers.ts';
 
 /** Inspects the installed container runtimes, without calling any that the last `up` skipped. */
@@ -103,18 +105,18 @@ function checkBridge(facts: RuntimeNetwork, pools: readonly Pool[]): readonly Fi
   );
   const findings = routed
     .filter(({ prefix }) => familyOf(prefix) === 6)
-    .map(({ name }) => faultFinding('runtime', 'ipv6-bridge', { network, pool: name }));
+    .map(({ name }) => runtimeFault('runtime', 'ipv6-bridge', { network, pool: name }));
   if (option === undefined || routed.length === 0) return findings;
-  return [...findings, faultFinding('runtime', 'filtered-bridge', { network, option })];
+  return [...findings, runtimeFault('runtime', 'filtered-bridge', { network, option })];
 }
 
 function checkStoppedContainers(runtime: RuntimeFacts): readonly Finding[] {
   const { disconnected: containers = [], removedNetworks = [] } = runtime;
   return [
     ...(containers.length > 0
-      ? [faultFinding('runtime', 'disconnected-containers', { containers })]
+      ? [runtimeFault('runtime', 'disconnected-containers', { containers })]
       : []),
-    ...removedNetworks.map((removed) => faultFinding('runtime', 'other-network-removed', removed)),
+    ...removedNetworks.map((removed) => runtimeFault('runtime', 'other-network-removed', removed)),
   ];
 }
 
@@ -122,14 +124,14 @@ function checkRuntimeNetwork(runtime: RuntimeFacts): Finding {
   const { id, name, obstacle, isUnreachable = false, hasNetwork, wasConfigured } = runtime;
   const isSetUpButUnreachable = isUnreachable && wasConfigured;
   if (obstacle !== undefined)
-    return faultFinding('runtime', 'unusable', {
+    return runtimeFault('runtime', 'unusable', {
       name,
       detail: obstacle,
       isSetUp: isSetUpButUnreachable,
     });
   if (hasNetwork) return okFinding(`${name} has a Hedgerow network`);
-  if (wasConfigured) return faultFinding('runtime', 'network-removed', { name });
-  return faultFinding('runtime', 'no-network', { name, id });
+  if (wasConfigured) return runtimeFault('runtime', 'network-removed', { name });
+  return runtimeFault('runtime', 'no-network', { name, id });
 }
 
 function checkDockerRules(
@@ -143,11 +145,11 @@ function checkDockerRules(
   // While Docker's chains exist, report a FORWARD policy that accepts everything as advice instead of a warning. Docker
   // does not change that policy if IP forwarding was on before Docker started, which the user may intend.
   const level = iptables.hasChains ? 'ok' : 'warning';
-  const policy: Finding = { ...faultFinding('runtime', 'forward-policy', {}), level };
+  const policy: Finding = { ...runtimeFault('runtime', 'forward-policy', {}), level };
   return [
     ...(iptables.hasChains
       ? []
-      : [faultFinding('runtime', 'docker-chains', { command: iptables.restart })]),
+      : [runtimeFault('runtime', 'docker-chains', { command: iptables.restart })]),
     ...(forwardsAll ? [policy] : []),
   ];
 }
@@ -155,6 +157,6 @@ function checkDockerRules(
 /** Reports the kernel modules that this host needs and lacks. */
 export function checkKernelModules({ modules = [] }: Facts): readonly Finding[] {
   return modules.map(({ module, remedy }) =>
-    faultFinding('kernel-module', 'missing', { module, remedy }),
+    networkFault('kernel-module', 'missing', { module, remedy }),
   );
 }

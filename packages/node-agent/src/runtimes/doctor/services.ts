@@ -1,11 +1,12 @@
 /** Checks the services that containers need: that Docker's driver answers now, and that systemd starts each of them at the next boot. */
 
 import type { Facts, RuntimeFacts, ServiceFacts } from '../../cli/doctor/facts.ts';
-import { type Finding, faultFinding } from '../../cli/doctor/findings.ts';
+import type { Finding } from '../../cli/doctor/findings.ts';
 import { type Host, hasService } from '../../cli/system/host.ts';
 import { defaultSocket } from '../docker/defaults.ts';
 import { callEngine } from '../docker/engine.ts';
 import { hasPluginSpec } from '../setup/docker.ts';
+import { runtimeFault } from './messages.ts';
 
 const agentUnit = 'hedgerow.service';
 const podmanUnit = 'hedgerow-podman.service';
@@ -94,7 +95,7 @@ export function checkServices(facts: Facts): readonly Finding[] {
   return [
     ...(services.isDriverDown ? [driverFinding(facts)] : []),
     ...(services.lacksPluginSpec
-      ? [faultFinding('service', 'no-spec', { command: writeSpecCommand })]
+      ? [runtimeFault('service', 'no-spec', { command: writeSpecCommand })]
       : []),
     ...(own.length > 0 ? [disabledFinding('disabled', own)] : []),
     ...(docker.length > 0 ? [disabledFinding('docker-disabled', docker)] : []),
@@ -113,7 +114,7 @@ function driverFinding(facts: Facts): Finding {
         `systemctl restart ${driverSocket} ${driverUnit}`,
       ]
     : ['hedgerow docker'];
-  return faultFinding('service', 'driver-down', { command: commands.join(' && ') });
+  return runtimeFault('service', 'driver-down', { command: commands.join(' && ') });
 }
 
 function disabledFinding(
@@ -121,5 +122,5 @@ function disabledFinding(
   disabled: ServiceFacts['disabled'],
 ): Finding {
   const units = disabled.map(({ unit }) => unit);
-  return faultFinding('service', cause, { units, command: enableCommands(disabled).join(' && ') });
+  return runtimeFault('service', cause, { units, command: enableCommands(disabled).join(' && ') });
 }

@@ -11,7 +11,8 @@ import { startApi } from '../../../api/server.ts';
 import { removalStep } from '../../../api/testAgent.ts';
 import type { Runtime } from '../../../runtimes/setup/runtime.ts';
 import type { Diagnosis } from '../../doctor/diagnose.ts';
-import { type Finding, faultFinding } from '../../doctor/findings.ts';
+import type { Finding } from '../../doctor/findings.ts';
+import { agentFault } from '../../doctor/messages.ts';
 import type { CallerContext } from '../types.ts';
 import { explainFailure, printClosingLines } from './report.ts';
 import type { UpRequest } from './request.ts';
@@ -194,8 +195,8 @@ it('up does not suggest down --force during an outage', async () => {
 function outage(...more: readonly Finding[]): Partial<Diagnosis> {
   const context = { nameOf: String, isOperator: true, holdDownMs: 1000 };
   const findings = [
-    faultFinding('peer', 'isolated', {}),
-    faultFinding('peer', 'unreachable', { target: 'alder', detail: 'no answer' }),
+    agentFault('peer', 'isolated', {}),
+    agentFault('peer', 'unreachable', { target: 'alder', detail: 'no answer' }),
     ...more,
   ];
   return {
@@ -215,7 +216,7 @@ it('up reports a dead host once, and keeps the whole diagnosis in JSON', async (
 });
 
 it('beside a dead host, up still prints another problem and the recovery steps that it refers to', async () => {
-  const diagnosis = outage(faultFinding('no-allocation', 'no-block', { hasPlan: true }));
+  const diagnosis = outage(agentFault('no-allocation', 'no-block', { hasPlan: true }));
   expect(await printed(await serve({ dead: 'alder' }), 'member', {}, 1, diagnosis)).toMatch(
     /doctor: 1 problem\n.*steps below.*\nrecovery steps\n/s,
   );

@@ -4,10 +4,11 @@
  */
 import { basename, dirname, join, matchesGlob, resolve } from 'node:path';
 import type { Facts } from '../../../cli/doctor/facts.ts';
-import { type Finding, faultFinding } from '../../../cli/doctor/findings.ts';
+import type { Finding } from '../../../cli/doctor/findings.ts';
 import type { Host } from '../../../cli/system/host.ts';
 import { shellQuote } from '../../../support/text.ts';
 import { unloadableDnsRulePattern } from '../../index.ts';
+import { networkFault } from '../messages.ts';
 
 const badMasqueradePattern: RegExp = /(fib daddr type unicast .*)xt target "MASQUERADE"/;
 /** nft 1.1.7 prints the comment of an iptables rule before the counter, but reads it only at the end. */
@@ -81,6 +82,6 @@ export function checkSavedRulesets({
       `s/${badMasqueradePattern.source}/\\1masquerade/`,
     ];
     const command = `sed -Ei '${edits.join('; ')}' ${shellQuote(path)}`;
-    return faultFinding('saved-ruleset', 'unloadable', { path, command });
+    return networkFault('saved-ruleset', 'unloadable', { path, command });
   });
 }

@@ -1,9 +1,10 @@
 /** Reports the packets that the agent has dropped because this host routes only for its own containers, VMs and VPN clients. */
 
-import { type Finding, faultFinding } from '../../../cli/doctor/findings.ts';
+import type { Finding } from '../../../cli/doctor/findings.ts';
 import { tunnelDeviceName } from '../../../containers/networks/localNetwork.ts';
 import { defaultBackend } from '../../firewall/iptables/backends.ts';
 import type { KernelAccess, KernelState } from '../../index.ts';
+import { networkFault } from '../messages.ts';
 
 /** A rule of the agent that has dropped packets. */
 export interface TransitDrop {
@@ -54,7 +55,7 @@ function argumentOf(rule: string, option: string): string | undefined {
 export function checkTransit(drops: readonly TransitDrop[] = []): readonly Finding[] {
   return drops.map(({ program, chain, device, destination, packets }) => {
     const matchArguments = `-i ${device ?? 'INTERFACE'}${destination ? ` -d ${destination}` : ''}`;
-    return faultFinding('not-routed', 'dropped', {
+    return networkFault('not-routed', 'dropped', {
       packets,
       device,
       destination,

@@ -4,15 +4,11 @@
  */
 import { contains, parseAddress, prefixOf } from '@hedgerow/core/address';
 import type { Facts } from '../../../cli/doctor/facts.ts';
-import {
-  type Finding,
-  faultFinding,
-  okFinding,
-  skippedFinding,
-} from '../../../cli/doctor/findings.ts';
+import { type Finding, okFinding, skippedFinding } from '../../../cli/doctor/findings.ts';
 import { routingLimits } from '../../../contract/routing.ts';
 import { familyOf } from '../../../support/addresses.ts';
 import { dropsAddress } from '../firewall/chains.ts';
+import { networkFault } from '../messages.ts';
 import { areShadowed } from '../shadowedAddresses.ts';
 import { forwardingRemedy } from './remedy.ts';
 import type { EgressResult, MemberPath, ProbedPaths } from './types.ts';
@@ -29,7 +25,7 @@ export function checkPackets(facts: Facts): readonly Finding[] {
     ({ label: network, skipped: why, failure, repair, paths }) => {
       if (why !== undefined) return skippedFinding(`no packets were sent from ${network}: ${why}`);
       if (failure !== undefined)
-        return faultFinding('packet-path', 'attach', { network, detail: failure, remedy: repair });
+        return networkFault('packet-path', 'attach', { network, detail: failure, remedy: repair });
       return paths.flatMap((each) => checkPaths(facts, network, each));
     },
   );
@@ -51,7 +47,7 @@ function checkPaths(facts: Facts, network: string, paths: ProbedPaths): readonly
   const destination = familyOf(source) === 4 ? '0.0.0.0/0' : '::/0';
   const reachedMembers = members.filter(({ answered }) => answered.length > 0);
   return [
-    faultFinding('packet-path', 'no-default-route', { network, destination }),
+    networkFault('packet-path', 'no-default-route', { network, destination }),
     ...reachedMembers.flatMap((member) => checkMemberPath(facts, sender, member)),
   ];
 }
@@ -64,12 +60,12 @@ function checkMemberPath(
   const { name, addresses, containers, answered, device, fullSize, maxPacketBytes } = path;
   if (path.answersOnlyHost) {
     const remedy = forwardingRemedy(facts, pool, 'members');
-    return [faultFinding('packet-path', 'not-forwarded', { network, name, device, remedy })];
+    return [networkFault('packet-path', 'not-forwarded', { network, name, device, remedy })];
   }
   if (maxPacketBytes !== undefined) {
     const remedy = mtuRemedy(facts, device, maxPacketBytes);
     return [
-      faultFinding('packet-path', 'mtu', { network, name, fullSize, mtu: maxPacketBytes, remedy }),
+      networkFault('packet-path', 'mtu', { network, name, fullSize, mtu: maxPacketBytes, remedy }),
     ];
   }
   const answersHost = facts.probes.some((probe) =>
@@ -83,7 +79,7 @@ function checkMemberPath(
   if (areContainersSilent && areShadowed(facts.overlaps, containers)) return [];
   if (areContainersSilent)
     return [
-      faultFinding('packet-path', 'containers-silent', { network, name, addresses: containers }),
+      networkFault('packet-path', 'containers-silent', { network, name, addresses: containers }),
     ];
   if (answered.length === 0)
     return [
@@ -124,8 +120,8 @@ function checkEgress(facts: Facts, { network, pool }: ProbeSource, egress: Egres
   const blocker = facts.firewall?.find((chain) => dropsAddress(chain, gateway));
   if (blocker !== undefined) {
     const chain = `${blocker.label} of ${blocker.program}`;
-    return faultFinding('packet-path', 'gateway-blocked', { network, gateway, chain });
+    return networkFault('packet-path', 'gateway-blocked', { network, gateway, chain });
   }
   const remedy = forwardingRemedy(facts, pool, 'outside');
-  return faultFinding('packet-path', 'no-way-out', { network, gateway, device, remedy });
+  return networkFault('packet-path', 'no-way-out', { network, gateway, device, remedy });
 }
