@@ -6,6 +6,7 @@
 import { ok, type Result } from '@hedgerow/core';
 import type { ClusterEvent } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
+import type { Status } from '../contract/status.ts';
 import type {
   Announcing,
   Feature,
@@ -24,6 +25,7 @@ import { runLocation } from './locations.ts';
 import { stopAddTimings } from './rundir/addTimings.ts';
 import { serveLaterPools } from './serveLaterPools.ts';
 import { routedHostHealth, sampledContainers } from './status/health.ts';
+import { readinessOf } from './status/readiness.ts';
 import { releaseFormerMemberPins } from './tasks/formerPins.ts';
 import { markRunDir } from './tasks/markRunDir.ts';
 import type { WatchedHost } from './watchers.ts';
@@ -168,6 +170,11 @@ export class Containers implements Feature {
       host.watchers.networks.check();
     }
     if (['ownership', 'members', 'pools'].includes(event.type)) host.routes?.update();
+  }
+
+  /** Plugins read in agent.json why no address is free. */
+  onStatus(status: Status): void {
+    this.host?.runDirectory.setReadiness(readinessOf(this.#parts, status));
   }
 
   onIdle(): void {

@@ -1,4 +1,3 @@
-export { openLossHandler } from '../containers/openLoss.ts';
 export type { Agent, AgentEvents, AgentOptions } from '../contract/agent.ts';
 export type { Log } from '../contract/log.ts';
 export type { Prepared } from '../contract/tokens.ts';
@@ -14,11 +13,6 @@ export {
   stagedClusterPath,
 } from './setup/initCluster.ts';
 export { joinCluster } from './setup/joinCluster.ts';
-export {
-  findStoredMember,
-  joinAsNewMember,
-  liveContainerNames,
-  liveHolders,
-} from './setup/rejoin.ts';
+export { joinAsNewMember } from './setup/rejoin.ts';
 export { archiveMember, finishStateReplacement } from './setup/storedMember.ts';
 export { authorityKeyPath } from './store/index.ts';

@@ -71,7 +71,7 @@ async function openLostBlocksAccess({ config }: CommandContext): Promise<Result<
       close: () => undefined,
     });
   }
-  const { openLossHandler } = await import('../../member/index.ts');
+  const { openLossHandler } = await import('../openLoss.ts');
   const opened = openLossHandler({ stateDir: config.state, runDir: config.run });
   if (!opened.ok) return opened;
   const { loss, close } = opened.value;

@@ -12,9 +12,9 @@ import type { AddressReport } from '../../contract/addresses.ts';
 import { maxPages, queryMember } from '../../member/addresses/addressQueries.ts';
 import type { Parts } from '../../member/runtime/parts.ts';
 import { namedMember } from '../../member/status/peers.ts';
-import { vmMigrationWarning } from '../../member/status/warnings.ts';
 import { detach } from '../../support/bugs.ts';
 import { nameOrId } from '../../support/text.ts';
+import { vmMigrationWarning } from '../status/vmWarnings.ts';
 
 /** What the other nodes know against a new pod of a VM. It is empty if the pod may start. */
 type VmObjection = Pick<VmReport, 'doubt' | 'refusal'>;

@@ -8,7 +8,7 @@ import { isFenceInForce } from '@hedgerow/core/internal/fence';
 import { announcedAddressesInPool } from '../../member/machine/poolAddresses.ts';
 import { recordCheckFailure } from '../../member/runtime/taskReports.ts';
 import type { Task } from '../../member/runtime/tasks.ts';
-import { lostStateWarnings, vmWarnings } from '../../member/status/warnings.ts';
+import { lostStateWarnings } from '../../member/status/warnings.ts';
 import { intervalTask } from '../../member/tasks/schedule.ts';
 import { routeModeOf } from '../../network/index.ts';
 import { detach } from '../../support/bugs.ts';
@@ -27,6 +27,7 @@ import {
 import { createPresenceSockets } from '../networks/presence.ts';
 import { createOpenBlockCheck } from '../rundir/index.ts';
 import { hostConflictAlarms } from '../status/duplicates.ts';
+import { vmWarnings } from '../status/vmWarnings.ts';
 
 /** The interval between scans. Networks, and agents of other clusters, can appear while this agent runs. */
 const scanIntervalMs = 60_000;

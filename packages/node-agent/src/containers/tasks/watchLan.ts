@@ -11,7 +11,6 @@ import { type PoolSources, withHostsExcluded } from '../../member/addresses/loca
 import { isAllocatable } from '../../member/machine/poolAddresses.ts';
 import { recordCheckFailure } from '../../member/runtime/taskReports.ts';
 import type { BlockEffect, Task, Tasks } from '../../member/runtime/tasks.ts';
-import { foreignWarnings } from '../../member/status/warnings.ts';
 import { intervalTask, serializeRuns } from '../../member/tasks/schedule.ts';
 import { routeModeOf } from '../../network/index.ts';
 import { detach } from '../../support/bugs.ts';
@@ -29,6 +28,7 @@ import {
   sharedLinks,
 } from '../lan/index.ts';
 import { addressLocation } from '../locations.ts';
+import { foreignWarnings } from '../status/foreignWarnings.ts';
 import type { KernelWatch } from './watchKernel.ts';
 
 const scanIntervalMs = 1_000;

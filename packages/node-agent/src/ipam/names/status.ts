@@ -5,7 +5,7 @@ import type { NameLogStatus } from '@hedgerow/core/internal/nameLog';
 import type { Status } from '../../contract/status.ts';
 import type { Parts } from '../../member/runtime/parts.ts';
 import { durablePools } from '../../member/runtime/poolKinds.ts';
-import { isAllocatingState } from '../../member/status/readiness.ts';
+import { isAllocatingState } from '../../member/status/allocating.ts';
 
 type Dependencies = Pick<Parts, 'env' | 'pools' | 'sharedNames' | 'shell'>;
 

@@ -8,7 +8,7 @@ import { checkStrictOptions, optional } from '../../support/options.ts';
 import { clusterViewMethods } from '../addresses/clusterView.ts';
 import type { EventBuffer } from '../runtime/eventBuffer.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { allocatesWithoutQuorum, isAllocatingState } from '../status/readiness.ts';
+import { allocatesWithoutQuorum, isAllocatingState } from '../status/allocating.ts';
 import { checkpointMethods } from './checkpoints.ts';
 import { departureMethods } from './departures.ts';
 import { disputeMethods } from './disputes.ts';

@@ -1,12 +1,12 @@
 import { publishedRanges } from '@hedgerow/core/internal/ranges';
 import { blockedPoolsField } from '../../containers/status/blockedPools.ts';
+import { readinessOf } from '../../containers/status/readiness.ts';
 import type { StatusMethods } from '../../contract/status.ts';
 import { blockPools } from '../runtime/poolKinds.ts';
 import { mapReport } from '../status/mapReport.ts';
 import { queryHealth } from '../status/nodeHealth.ts';
 import { queryRoutes } from '../status/nodeRoutes.ts';
 import { nodeReports, queryAlarms, queryNode } from '../status/nodes.ts';
-import { readinessOf } from '../status/readiness.ts';
 import { recoveryStatus } from '../status/recovery.ts';
 import { countsOf, statusOf } from '../status/reports.ts';
 import { checkpointReport } from './checkpoints.ts';

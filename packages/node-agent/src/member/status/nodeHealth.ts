@@ -6,9 +6,9 @@ import type { NodeHealth } from '../../contract/status.ts';
 import type { HealthFacts } from '../feature.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { outagesOf } from '../wording/nodeOutages.ts';
+import { allocatesWithoutQuorum } from './allocating.ts';
 import { filterOwnedAddresses } from './nodeRoutes.ts';
 import { decodeAnswer } from './nodeSummary.ts';
-import { allocatesWithoutQuorum } from './readiness.ts';
 import { recoveryStatus } from './recovery.ts';
 import { statusOf } from './reports.ts';
 

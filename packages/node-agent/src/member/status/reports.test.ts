@@ -3,12 +3,12 @@ import { adviceFor, alarm, waiting } from '@hedgerow/core/internal/diagnostics';
 import { firstEstate } from '@hedgerow/core/internal/estate';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { describe, expect, it } from 'vitest';
+import { readinessOf } from '../../containers/status/readiness.ts';
 import { version } from '../../support/version.ts';
 import { operatorAudience } from '../audience.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { emptyReports } from '../runtime/taskReports.ts';
 import { decodeSummary, encodeOwnSummary } from './nodeSummary.ts';
-import { readinessOf } from './readiness.ts';
 import { statusOf, withMemberNames } from './reports.ts';
 
 const pools: readonly Pool[] = [

@@ -6,7 +6,7 @@ import type { AgentEvents } from '../../contract/agent.ts';
 import type { Status } from '../../contract/status.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
-import { isAllocatingState, readinessOf } from '../status/readiness.ts';
+import { isAllocatingState } from '../status/allocating.ts';
 import { statusOf } from '../status/reports.ts';
 import { withKnownHosts } from '../wording/unansweredHosts.ts';
 
@@ -17,10 +17,7 @@ const routineDelayMs = 1_000;
 /** Reporting takes at most this share of the time. If it is slow, it runs less often. */
 const maxTimeShare = 0.05;
 
-/**
- * Creates the task that reports the agent's status to event listeners, the journal and agent.json. Plugins read in that
- * file why no address is free.
- */
+/** Creates the task that reports the agent's status to its features, event listeners and the journal. */
 export function createStatusPublisher(parts: Parts): Tasks['statusPublisher'] {
   let timer: NodeJS.Timeout | undefined;
   let routineTimer: NodeJS.Timeout | undefined;
@@ -36,7 +33,6 @@ export function createStatusPublisher(parts: Parts): Tasks['statusPublisher'] {
     const startMs = performance.now();
     const changedMembers = takeChangedMembers();
     const status = statusOf(parts, changedMembers);
-    parts.host?.runDirectory.setReadiness(readinessOf(parts, status));
     for (const feature of parts.features) feature.onStatus?.(status);
     emit(status);
     const waiting = withKnownHosts(status.waiting, parts.env.replica.members);

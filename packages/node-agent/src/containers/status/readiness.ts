@@ -4,44 +4,19 @@ import { exclusionsHash } from '@hedgerow/core/internal/claims';
 import {
   areBlocksConfirmed,
   isIsolated,
-  lacksPeersToConfirm,
   type NodeState,
   pinnedBlocksOf,
 } from '@hedgerow/core/internal/cluster';
-import type { Readiness } from '../../containers/rundir/index.ts';
 import type { Status } from '../../contract/status.ts';
+import type { Parts } from '../../member/runtime/parts.ts';
+import { isAllocatingState } from '../../member/status/allocating.ts';
+import { removalAdvice } from '../../member/status/recovery.ts';
 import { isCausedByOutage, isUnansweredDial } from '../../support/outage.ts';
-import type { Parts } from '../runtime/parts.ts';
+import type { Readiness } from '../rundir/index.ts';
 import { missingHostsText, waitsForHosts } from './missingHosts.ts';
-import { removalAdvice } from './recovery.ts';
 
 const noContainersReason =
   'it serves no containers: name another pool, or allocate with `hedgerow addr add`';
-
-/** True if a node in this state allocates addresses. An `isolated` node does, from its open blocks. */
-export function isAllocatingState(state: Status['state'] | undefined): boolean {
-  return state === 'ready' || state === 'isolated';
-}
-
-/** A start tries this long to reach its guardians before it counts as cut off. Milliseconds. */
-const connectGraceMs = 5_000;
-
-/**
- * True if this start reaches no quorum, but allocates from the blocks that an earlier start left open. Its state
- * is `joining` meanwhile.
- */
-export function allocatesWithoutQuorum({
-  shell: { state },
-  host,
-  startedMs,
-}: Pick<Parts, 'shell' | 'host' | 'startedMs'>): boolean {
-  if (performance.now() - startedMs < connectGraceMs || !lacksPeersToConfirm(state)) return false;
-  if (state.quarantined || state.isLeaving || isIsolated(state)) return false;
-  if (host?.runDirectory.hasExpired()) return false;
-  return [...state.blocks.values()].some(
-    ({ phase, isPublishing }) => phase === 'found' && !isPublishing,
-  );
-}
 
 /**
  * Builds a pool's entry in agent.json. It says whether the node is ready without an open block, and why the latest

@@ -2,9 +2,9 @@
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { shellSafeName } from '@hedgerow/core/internal/diagnostics';
 import type { Status } from '../../contract/status.ts';
+import { commandLineName } from '../../member/status/recovery.ts';
 import { hostText, isCausedByOutage, isUnansweredDial, lacksDonors } from '../../support/outage.ts';
 import { formatList, printable } from '../../support/text.ts';
-import { commandLineName } from './recovery.ts';
 
 /** The most hosts to name. `agent.json` limits the length of a reason. */
 const maxNamedHosts = 3;

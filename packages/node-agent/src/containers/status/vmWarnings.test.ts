@@ -1,8 +1,8 @@
 import { warningText } from '@hedgerow/core/internal/diagnostics';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { expect, it } from 'vitest';
-import type { ClaimWithNetns } from '../../containers/leaks/claimList.ts';
-import { vmWarnings } from './warnings.ts';
+import type { ClaimWithNetns } from '../leaks/claimList.ts';
+import { vmWarnings } from './vmWarnings.ts';
 
 const single: Pool = { name: 'lan', prefix: '10.0.0.0/24', blockLength: 32, subnet: 'pool' };
 const sticky = { ...single, stickyMs: 60_000 };
