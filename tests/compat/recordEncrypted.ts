@@ -33,6 +33,8 @@ export async function recordEncrypted(
   const keys = await import(
     join(build.tree, 'packages/node-agent/dist/member/identity/keys/index.js')
   );
+  const { tunnelKeyOf } = await import(
+ join(build.tree, 'packages/node-agent/dist/network/tunnel/tunnelKey.js'));
   const tunnelKeys: Record<string, string> = {};
   for (const node of [first, second]) {
     const { member, network } = await until('the peer has announced its key', async () => {
@@ -40,7 +42,7 @@ export async function recordEncrypted(
       return status.tunnel?.endpoints?.some((peer) => 'hasHandshake' in peer) && status;
     });
     const key = keys.loadKey(join(node.place.stateDir, 'key')).value;
-    tunnelKeys[member] = keys.tunnelKeyOf(key, network).publicKey;
+    tunnelKeys[member] = tunnelKeyOf(key, network).publicKey;
   }
   await Promise.all(agents.map((agent) => agent.stop()));
   return { tunnelKeys, state: packTree(first.place.stateDir) };

@@ -204,8 +204,9 @@ export async function rejoinIfForgotten(
   { rejoin, state, run }: Config,
   io: Io,
 ): Promise<Result<unknown>> {
-  const { finishStateReplacement, findStoredMember } = await import('../member/index.ts');
+  const { finishStateReplacement } = await import('../member/index.ts');
   if (rejoin === undefined) return finishStateReplacement(state);
+  const { findStoredMember } = await import('../containers/liveContainers.ts');
   const existing = findStoredMember({
     stateDir: state,
     runDir: run,
@@ -234,7 +235,7 @@ export function waitUntilRejoinable(agent: Agent, { rejoin, run }: Config): Prom
     let timer: NodeJS.Timeout | undefined;
     agent.on('alarm', async ({ code }) => {
       if (code !== 'forgotten' || timer !== undefined) return;
-      const { liveContainerNames } = await import('../member/index.ts');
+      const { liveContainerNames } = await import('../containers/liveContainers.ts');
       timer ??= setInterval(() => {
         if (liveContainerNames({ runDir: run }).length > 0) return;
         clearInterval(timer);

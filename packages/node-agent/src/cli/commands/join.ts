@@ -170,7 +170,7 @@ export async function localMembership({
     const isRevoked = status.value.alarms.some(({ code }) => code === 'revoked');
     return isRevoked ? refuse('revoked', revokedText) : status;
   }
-  const { findStoredMember } = await import('../../member/index.ts');
+  const { findStoredMember } = await import('../../containers/liveContainers.ts');
   const stored = findStoredMember({
     stateDir: config.state,
     runDir: config.run,
@@ -250,7 +250,7 @@ export const rejoin: CommandSpec = {
       const clusterMismatch = await reconnectIfSameCluster(context, status.value.network, token);
       return clusterMismatch ?? reportRunningMember(context, status.value);
     }
-    const { findStoredMember } = await import('../../member/index.ts');
+    const { findStoredMember } = await import('../../containers/liveContainers.ts');
     const { state: stateDir, run: runDir } = config;
     const stored = findStoredMember({
       stateDir,

@@ -7,9 +7,10 @@ import type { Pool } from '@hedgerow/core/internal/pool';
 import { apiSocketPath, callAgent } from '../../../api/index.ts';
 import { earlierClusterId } from '../../../containers/commands/earlierCluster.ts';
 import { readRunDirPools } from '../../../containers/doctor/gather.ts';
+import { findStoredMember, liveHolders } from '../../../containers/liveContainers.ts';
 import { readBootId } from '../../../containers/rundir/index.ts';
 import { removeDnsState } from '../../../dns/setup/steps.ts';
-import { authorityKeyPath, findStoredMember, liveHolders } from '../../../member/index.ts';
+import { authorityKeyPath } from '../../../member/index.ts';
 import {
   archiveDamagedState,
   checkStateDirUnused,
