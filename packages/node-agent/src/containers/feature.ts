@@ -7,6 +7,10 @@ import { ok, type Result } from '@hedgerow/core';
 import type { ClusterEvent } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { Status } from '../contract/status.ts';
+import type { Condition } from '@hedgerow/core/internal/diagnostics';
+import type { Pool } from '@hedgerow/core/internal/pool';
+import type { Agent } from '../contract/agent.ts';
+import { nameMethods } from '../ipam/methods.ts';
 import type {
   Announcing,
   Feature,
@@ -14,29 +18,32 @@ import type {
   HealthFacts,
   RoutesReply,
 } from '../member/feature.ts';
+import { createMethodContext } from '../member/operations/guard.ts';
 import type { Parts } from '../member/runtime/parts.ts';
 import type { FeatureSpec } from '../member/startMember.ts';
+import type { MemberKind } from '../member/transport/index.ts';
+import { KindWatcher } from '../ranges/kindWatcher.ts';
+import { checkJoinerKind, checkPoolFitsKinds } from '../ranges/mixedKinds.ts';
 import { checkNoPeerState } from '../ranges/stateKind.ts';
+import { unlistedRangeWarnings } from '../ranges/unlistedRanges.ts';
 import { detach } from '../support/bugs.ts';
 import { hostAnnouncing } from './announcing.ts';
 import { ContainerBlocks } from './blocks.ts';
 import { chooseBootId } from './bootId.ts';
+import { withPoolChoice } from './durable/choice.ts';
+import { durableMethods } from './durable/methods.ts';
+import { openDurableAddresses } from './durable/open.ts';
+import { createDurableTask, type DurableTask } from './durable/task.ts';
 import { runLocation } from './locations.ts';
+import { containerMethods } from './methods.ts';
 import { stopAddTimings } from './rundir/addTimings.ts';
 import { serveLaterPools } from './serveLaterPools.ts';
 import { routedHostHealth, sampledContainers } from './status/health.ts';
 import { readinessOf } from './status/readiness.ts';
 import { releaseFormerMemberPins } from './tasks/formerPins.ts';
 import { markRunDir } from './tasks/markRunDir.ts';
+import { watchPeers } from './tasks/watchPeers.ts';
 import type { WatchedHost } from './watchers.ts';
-import type { Agent } from '../contract/agent.ts';
-import { nameMethods } from '../ipam/methods.ts';
-import { createMethodContext } from '../member/operations/guard.ts';
-import { withPoolChoice } from './durable/choice.ts';
-import { durableMethods } from './durable/methods.ts';
-import { openDurableAddresses } from './durable/open.ts';
-import { createDurableTask, type DurableTask } from './durable/task.ts';
-import { containerMethods } from './methods.ts';
 
 /** The feature that serves containers. Codes: `state-kind`, `run-directory`, `bad-pool`. */
 export function containers(): FeatureSpec {
@@ -57,11 +64,17 @@ export class Containers implements Feature {
   host: WatchedHost | undefined;
   announcing: Announcing = {};
   readonly #parts: Parts;
+  readonly #kinds: KindWatcher;
   readonly #durableTask: DurableTask;
 
   constructor(parts: Parts) {
     this.#parts = parts;
-    const durable = openDurableAddresses(parts, () => this.host, () => this.#durableTask.check());
+    this.#kinds = new KindWatcher(parts);
+    const durable = openDurableAddresses(
+      parts,
+      () => this.host,
+      () => this.#durableTask.check(),
+    );
     this.#durableTask = createDurableTask(durable);
     this.blocks = new ContainerBlocks(parts, () => this.host, durable);
   }
@@ -116,7 +129,15 @@ export class Containers implements Feature {
       afterReducer: [markRunDir(parts)],
     };
     const { afterReducer = [] } = tasks;
-    return { ...tasks, afterReducer: [...afterReducer, this.#durableTask, releaseFormerMemberPins(parts)] };
+    return {
+      ...tasks,
+      afterReducer: [
+        ...afterReducer,
+        this.#durableTask,
+        releaseFormerMemberPins(parts),
+        watchPeers(this.#kinds),
+      ],
+    };
   }
 
   async close(reason: string | undefined): Promise<void> {
@@ -130,6 +151,22 @@ export class Containers implements Feature {
 
   async onLeft(): Promise<void> {
     await this.host?.routes?.remove();
+  }
+
+  checkJoiner(kind: MemberKind | undefined): Result<void> {
+    return checkJoinerKind(this.#kinds, kind);
+  }
+
+  checkNewPool(pool: Pool): Result<void> {
+    return checkPoolFitsKinds(this.#kinds, pool);
+  }
+
+  warnings(isFull: boolean): readonly Condition[] {
+    const { env, state } = this.#parts;
+    return [
+      ...this.#kinds.warnings,
+      ...(isFull ? unlistedRangeWarnings(env, state.key.member) : []),
+    ];
   }
 
   connected(peer: MemberId): void {

@@ -46,6 +46,11 @@ export interface Feature {
   /** The reducer has stopped. `reason` says why, if the member cannot run as it is. */
   close?(reason: string | undefined): Promise<void> | void;
 
+  /** Refuses a joining member, which says that it is of this kind. */
+  checkJoiner?(kind: MemberKind | undefined): Result<void>;
+  /** Refuses a pool that this member is asked to add. */
+  checkNewPool?(pool: Pool): Result<void>;
+
   connected?(peer: MemberId): void;
   disconnected?(peer: MemberId): void;
   /** A member has sent a frame with `Transport.sendNameLog`. The feature must validate it. */

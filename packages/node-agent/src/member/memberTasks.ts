@@ -9,7 +9,6 @@ import { watchClonesAndCopies } from './tasks/copies.ts';
 import { createDrainTask } from './tasks/draining.ts';
 import { runEffects } from './tasks/effects.ts';
 import { watchIsolation, watchUnreachable } from './tasks/forgetAfter.ts';
-import { watchMixedKinds } from './tasks/mixedKinds.ts';
 import { answerRequests, resendKeys } from './tasks/peerMessages.ts';
 import { reserveDiskSpace } from './tasks/reserveDiskSpace.ts';
 import { createStatusPublisher } from './tasks/statusPublisher.ts';
@@ -53,7 +52,6 @@ export function startTasks(parts: Parts, startReducer: () => void): () => void {
     resendKeys(parts),
     reserveDiskSpace(parts),
     watchSlowness(parts),
-    watchMixedKinds(parts),
   ];
   for (const task of startOrder) task.start?.();
   const last = [tasks.statusPublisher, ...ofFeatures.flatMap(({ lastToStop = [] }) => lastToStop)];

@@ -1,8 +1,13 @@
 /** Hands the member's blocks to a program, as its ranges. */
 import { ok, refuse } from '@hedgerow/core';
+import { maxOfflineBlocks } from '@hedgerow/core/internal/cluster/contract';
 import { type Feature, noBlockUser } from '../member/feature.ts';
 import { rangePools } from '../member/runtime/poolKinds.ts';
 import type { FeatureSpec } from '../member/startMember.ts';
+import { peerAnnouncing } from './announcing.ts';
+import { KindWatcher } from './kindWatcher.ts';
+import { checkJoinerKind, checkPoolFitsKinds } from './mixedKinds.ts';
+import { omittedHostWarnings, watchOmittedHosts } from './omittedHosts.ts';
 import { OwnRanges } from './ownRanges.ts';
 import { rangePoolRules } from './poolRules.ts';
 import { markPeerState } from './stateKind.ts';
@@ -16,12 +21,12 @@ export function ranges(value: string | undefined): FeatureSpec {
       const own = OwnRanges.open(parts, value);
       if (!own.ok) return own;
       parts.ranges = own.value;
-      return ok(rangesFeature(own.value));
+      return ok(rangesFeature(own.value, new KindWatcher(parts)));
     },
   };
 }
 
-function rangesFeature(own: OwnRanges): Feature {
+function rangesFeature(own: OwnRanges, kinds: KindWatcher): Feature {
   return {
     blocks: {
       ...noBlockUser,
@@ -50,11 +55,19 @@ function rangesFeature(own: OwnRanges): Feature {
       takeAdds: () => [],
       aboutLoss: async () => ({ lost: [] }),
     }),
+    announcing: peerAnnouncing(own),
+    startInput: () =>
+      ok({ offlineBlocks: maxOfflineBlocks, pinsBlocks: true, chosenBlocks: own.chosen }),
+    tasks: () => ({ afterReducer: [watchOmittedHosts(kinds)] }),
+    checkJoiner: (kind) => checkJoinerKind(kinds, kind),
+    checkNewPool: (pool) => checkPoolFitsKinds(kinds, pool),
     close: () => own.notify(),
     disconnected: (peer) => own.transfers.disconnected(peer),
     sent: (to, message) => own.transfers.sent(to, message),
     received: (from, message) => own.transfers.received(from, message),
     onIdle: () => own.onIdle(),
+    extendRoutesReply: (reply) => ({ ...reply, isPeer: true }),
+    warnings: (isFull) => omittedHostWarnings(kinds, isFull),
     extendStatus: (status) => ({
       ...status,
       pools: status.pools.map((pool) => withRangeUsage(own, pool)),

@@ -26,6 +26,7 @@ function afterJoins(count: number): string {
     state: { store, key: sponsor },
     env: { replica: { admissions, members: new Map(), levels: { needed: 0 } } },
     shell: { state: {}, dispatch: () => {} },
+    features: [],
     log: { info: () => {} },
   } as unknown as JoinContext;
   const proof = signBearerProof(signerOf(bearer), newcomer.member);

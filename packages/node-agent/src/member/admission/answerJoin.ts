@@ -7,12 +7,14 @@
 import { randomBytes } from 'node:crypto';
 import { isIP } from 'node:net';
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
+import type { Env } from '@hedgerow/core/internal/cluster';
 import { type Input, lacksVoucher, type NodeState } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { encodeEntry, type MembershipEntry, signAdmission } from '@hedgerow/core/internal/entries';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { isRetired } from '@hedgerow/core/internal/replica';
 import type { Log } from '../../contract/log.ts';
+import type { Feature } from '../feature.ts';
 import { loadAuthorityKey, seedOf, signerOf, verify } from '../identity/keys/index.ts';
 import {
   type Invitation,
@@ -24,10 +26,11 @@ import { withMemberId } from '../machine/announcement.ts';
 import { authorityKeyPath, type OpenedState } from '../store/index.ts';
 import type { JoinAnswer, JoinQuestion } from '../transport/index.ts';
 import { checkJoinerLevel } from './levels.ts';
-import { checkJoinerKind, type KindSources } from './mixedKinds.ts';
 
 /** The parts of a running agent that answering a join needs. */
-export interface JoinContext extends KindSources {
+export interface JoinContext {
+  readonly env: Env;
+  readonly features: readonly Feature[];
   readonly options: { readonly stateDir: string; readonly routes?: string | undefined };
   readonly state: OpenedState;
   readonly shell: { readonly state: NodeState; dispatch(input: Input): void };
@@ -80,8 +83,10 @@ export function answerJoin(
   const validated = validateInvitation(credentials, { network, nowMs, admissions, verify });
   if (!validated.ok) return refusalAnswer(validated.error);
   if (!levelCheck.ok) return refusalAnswer(levelCheck.error);
-  const kindCheck = checkJoinerKind(context, question.kind);
-  if (!kindCheck.ok) return refusalAnswer(kindCheck.error);
+  for (const feature of context.features) {
+    const joinerCheck = feature.checkJoiner?.(question.kind);
+    if (joinerCheck?.ok === false) return refusalAnswer(joinerCheck.error);
+  }
   if (question.needsEncryption && !isClusterEncrypted(context)) return clearTextAnswer(context);
   const invitation = validated.value;
   const { counter = context.state.key.member } = invitation.uses ?? {};

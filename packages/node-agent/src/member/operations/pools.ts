@@ -59,7 +59,6 @@ import { required } from '../../support/options.ts';
 import { suggest } from '../../support/suggest.ts';
 import { addressCountText, escapeInvisible } from '../../support/text.ts';
 import { checkFeatureLevel } from '../admission/levels.ts';
-import { checkPoolFitsKinds } from '../admission/mixedKinds.ts';
 import { isAllocatable } from '../machine/poolAddresses.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools } from '../runtime/poolKinds.ts';
@@ -74,7 +73,16 @@ import { checkAuthority } from './members.ts';
 
 type Dependencies = Pick<
   Parts,
-  'blocks' | 'env' | 'genesis' | 'options' | 'host' | 'audience' | 'shell' | 'state' | 'transport'
+  | 'blocks'
+  | 'env'
+  | 'features'
+  | 'genesis'
+  | 'options'
+  | 'host'
+  | 'audience'
+  | 'shell'
+  | 'state'
+  | 'transport'
 >;
 
 /** Creates the agent's methods for pools. */
@@ -398,8 +406,10 @@ function planPoolAddition(
       : '';
     return refuseUnchanged({ ...validated.error, message: validated.error.message + growAdvice });
   }
-  const kindsCheck = checkPoolFitsKinds(parts, pool);
-  if (!kindsCheck.ok) return refuseUnchanged(kindsCheck.error);
+  for (const feature of parts.features) {
+    const featureCheck = feature.checkNewPool?.(pool);
+    if (featureCheck?.ok === false) return refuseUnchanged(featureCheck.error);
+  }
   const needsLevel = needsLargeRangesLevel(parts, pool);
   const levelCheck = needsLevel
     ? checkLargeRangesSupport(parts, pool)

@@ -11,14 +11,6 @@ import {
 import type { NameBinding } from '@hedgerow/core/internal/nameLog';
 import type { Log } from '../../contract/log.ts';
 import type { PeerStatus } from '../../contract/status.ts';
-import type { MemberKind } from '../transport/index.ts';
-
-/** What a member has said about its kind. */
-export interface KnownKind {
-  readonly kind: MemberKind;
-  /** False for a host of release 0.7.0, and for a replica of `openIpam` that serves containers. */
-  readonly keepsRanges: boolean;
-}
 
 /** The latest result of each task. */
 export interface TaskReports {
@@ -43,10 +35,6 @@ export interface TaskReports {
   failedVotes?: readonly Alarm[];
   /** The warning about a copied state directory, if there is one. */
   copyWarnings?: readonly Condition[];
-  /** The kinds of the members that this node has asked since its start. */
-  kinds?: ReadonlyMap<MemberId, KnownKind>;
-  /** The warning that the `list()` of peers omits hosts. */
-  mixedKinds?: Condition | undefined;
   /** Why `forgetAfterMs` has no effect at present. */
   forgetPaused?: Condition | undefined;
   /** Returns the time until `forgetAfterMs` lets this node forget the peer, or undefined if no countdown is running. */

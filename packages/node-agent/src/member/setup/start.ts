@@ -21,7 +21,7 @@ export function buildStartInput(parts: Parts): Result<StartInput> {
   const { alone = false, machine = readMachineIds() } = options;
   // Accept changed machine ids on a node that has neither containers nor ranges, because it may move to another machine
   // with its volume. The node still stores the ids, because it may gain a pool for containers while it runs.
-  const adopt = options.adopt === true || (parts.pools.length === 0 && !parts.ranges);
+  const adopt = options.adopt === true || parts.blocks.pools().length === 0;
   const acceptors = state.store.loadAcceptors();
   if (!acceptors.ok) return acceptors;
   const durable = parts.blocks.durable?.load(register.estate);
@@ -85,10 +85,7 @@ function startInputOfFeatures({ features }: Parts): Result<Partial<StartInput>> 
 
 function offlineInput({
   options,
-  ranges,
-}: Parts): Pick<StartInput, 'offlineBlocks' | 'fitsOfflineBlocks' | 'pinsBlocks' | 'chosenBlocks'> {
-  if (ranges)
-    return { offlineBlocks: maxOfflineBlocks, pinsBlocks: true, chosenBlocks: ranges.chosen };
+}: Parts): Pick<StartInput, 'offlineBlocks' | 'fitsOfflineBlocks' | 'pinsBlocks'> {
   const { offlineBlocks, autoOfflineBlocks, forgetAfterMs, tuning } = options;
   const hasHoldDown = tuning?.forgetRestMs !== 0;
   if (forgetAfterMs || !hasHoldDown) return { offlineBlocks: offlineBlocks ?? 0 };

@@ -1,9 +1,16 @@
 /** Asks a member for its kind, which no announcement states. */
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import * as z from 'zod';
-import type { KnownKind } from '../runtime/taskReports.ts';
+import type { MemberKind } from '../transport/index.ts';
 import { decodeAnswer } from './nodeSummary.ts';
 import { queryNode } from './nodes.ts';
+
+/** What a member has said about itself. */
+export interface KnownKind {
+  readonly kind: MemberKind;
+  /** False for a host of release 0.7.0, and for a replica of `openIpam` that serves containers. */
+  readonly keepsRanges: boolean;
+}
 
 const kindSchema = z.object({
   isPeer: z.boolean().optional(),

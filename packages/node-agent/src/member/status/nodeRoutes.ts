@@ -17,7 +17,7 @@ const routesSchema = z.object({
   addresses: z.array(z.string()).max(maxAddresses),
 });
 
-type Dependencies = Pick<Parts, 'options' | 'host' | 'ranges' | 'features' | 'shell'>;
+type Dependencies = Pick<Parts, 'options' | 'host' | 'features' | 'shell'>;
 
 /** Encodes this node's reply to `queryRoutes`. */
 export function encodeOwnRoutes(parts: Dependencies): Uint8Array {
@@ -27,7 +27,7 @@ export function encodeOwnRoutes(parts: Dependencies): Uint8Array {
     mode: options.routes ?? 'none',
     ...(port && { port }),
     canEncrypt: true,
-    isPeer: parts.ranges !== undefined,
+    isPeer: false,
     keepsRanges: parts.shell.state.namedRanges !== undefined,
     addresses: tunnelAddresses,
   };

@@ -7,7 +7,6 @@ import type { Status } from '../../contract/status.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { isDiskFull } from '../store/index.ts';
 import { slowWarnings } from './slowness.ts';
-import { unlistedRangeWarnings } from './unlistedRanges.ts';
 import { lostStateWarnings, membershipWarnings, unconfirmedPeerWarnings } from './warnings.ts';
 import { noPoolForZoneWarnings } from './zones.ts';
 
@@ -34,8 +33,6 @@ export function noticeFields(
     ...(parts.host?.findings.foreign.warnings ?? []),
     ...noPoolForZoneWarnings(parts),
     ...ignoredRangeWarnings(parts),
-    ...(parts.reports.mixedKinds ? [parts.reports.mixedKinds] : []),
-    ...(isFullStatus ? unlistedRangeWarnings(parts) : []),
     ...(isFullStatus ? unconfirmedPeerWarnings(parts, waiting) : []),
     ...(isFullStatus ? slowWarnings(parts.options.stateDir) : []),
     ...(isFullStatus

@@ -3,15 +3,7 @@
  * Networks can come up after the agent, and DHCP leases can end.
  */
 
-import { must } from '@hedgerow/core';
-import {
-  type Cidr,
-  contains,
-  formatPrefix,
-  parseAddress,
-  prefixOf,
-  subtract,
-} from '@hedgerow/core/address';
+import { type Cidr, formatPrefix } from '@hedgerow/core/address';
 import { type Input, isLargeCluster, ownRanges } from '@hedgerow/core/internal/cluster';
 import { hasHostRanges } from '@hedgerow/core/internal/pool';
 import {
@@ -23,7 +15,6 @@ import { dialAddresses } from '../machine/announcement.ts';
 import { hostAddresses, maxAnnouncedAddresses } from '../machine/host.ts';
 import { listenAddresses } from '../runtime/network.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { rangePools } from '../runtime/poolKinds.ts';
 import type { Tasks } from '../runtime/tasks.ts';
 import { levelOfFeatures, prepareLevelAnnouncement } from './optionalLevels.ts';
 import { intervalTask } from './schedule.ts';
@@ -39,7 +30,6 @@ type Dependencies = Pick<
   | 'name'
   | 'options'
   | 'pools'
-  | 'ranges'
   | 'shell'
   | 'state'
   | 'transport'
@@ -57,7 +47,7 @@ type AnnouncementBody = Extract<Input, { type: 'announce' }>['body'];
 function machineAddresses(parts: Dependencies): readonly string[] {
   return parts.features.reduce(
     (found, { announcing }) => announcing?.machineAddresses?.(found) ?? found,
-    addressesOfHost(parts),
+    hostAddresses(parts.pools),
   );
 }
 
@@ -135,17 +125,17 @@ function isUrgent(
 
 /** Returns a function that soon calls `check` if a feature level may have changed. It is cheap to call after every input. */
 function createLevelCheck(
-  { env, features, ranges, shell }: Dependencies,
+  { env, blocks, features, shell }: Dependencies,
   check: () => void,
 ): () => void {
   let lastFingerprint = '';
   let isScheduled = false;
   return () => {
-    const fingerprint = `${env.replica.size} ${shell.state.booted} ${ranges?.needsLevel} ${levelOfFeatures(features)}`;
+    const fingerprint = `${env.replica.size} ${shell.state.booted} ${levelOfFeatures(features)}`;
     if (fingerprint === lastFingerprint) return;
     lastFingerprint = fingerprint;
-    // The program of a peer waits for its value. Only in a large cluster is the check worth a delay.
-    if (ranges && !isLargeCluster(shell.state)) return queueMicrotask(check);
+    // A program may wait for the announcement. Only in a large cluster is the check worth a delay.
+    if (blocks.isAwaited && !isLargeCluster(shell.state)) return queueMicrotask(check);
     if (isScheduled) return;
     isScheduled = true;
     setTimeout(() => {
@@ -170,22 +160,6 @@ function createRangeCheck(parts: Dependencies, onChange: () => void): () => void
     isScheduled = true;
     setTimeout(compare, rangeDebounceMs).unref();
   };
-}
-
-/**
- * A peer of `openRanges` leaves out its addresses in pools that are routed by block, such as a bridge's gateway. That
- * bridge may be left from an earlier range. An excluded address is in no range, and may be on the hosts' LAN.
- */
-function addressesOfHost({ env, pools, ranges }: Dependencies): readonly string[] {
-  const blockSubnetPools = ranges
-    ? rangePools({ env }).filter(({ subnet }) => subnet === 'block')
-    : [];
-  const rangeSpace = blockSubnetPools.flatMap(({ prefix, exclude = [] }) =>
-    subtract(prefixOf(prefix), exclude.map(prefixOf)),
-  );
-  return hostAddresses(pools).filter(
-    (address) => !rangeSpace.some((prefix) => contains(prefix, must(parseAddress(address)))),
-  );
 }
 
 /** The rate limit of announcements: the size of a burst, and the interval after it in milliseconds. */
