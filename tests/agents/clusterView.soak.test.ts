@@ -203,7 +203,7 @@ it('the local API refuses invalid input, with status 400 on the routes that are 
     ['/v1/durable/release', '{}', 400, 'bad-option'],
     ['/v1/cluster/addresses?cursor=x', '', 400, 'bad-option'],
     ['/v1/address?address=junk', '', 409, 'address'],
-    ['/v1/gc', '{', 400, 'FST_ERR_CTP_INVALID_JSON_BODY'],
+    ['/v1/gc', '{', 400, 'input'],
   ] as const) {
     const reply = await new Promise((resolve) => {
       request({ socketPath, path, headers, method: body ? 'POST' : 'GET' }, async (response) =>

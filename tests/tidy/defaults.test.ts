@@ -168,7 +168,7 @@ const phrases: readonly (readonly [string, Value])[] = [
   ['waiting code `space` for #', 'supply/survey.ts resultRetentionMs'],
   ['the ADD waits up to #', 'claims/allocation/waitBudget.ts otherNodeWaitMs'],
   ['at least #(?= ADDs wait)', 'verbs/waiter.ts minWaitingAddsInBurst'],
-  ['JSON body of up to #', 'api/router.ts maxBodyBytes'],
+  ['JSON body of up to #', 'api/requestBody.ts maxBodyBytes'],
   ['node holds at most #', 'tasks/watchKernel.ts maxHeldAddresses'],
   ['consecutive checks, at least #', 'containers/leaks/collector.ts minCheckGapMs'],
   [

@@ -149,7 +149,9 @@ function operationItems(): readonly NamedItem[] {
 
 /** The routes that the local API serves, streams included, and those of the health listener. */
 async function routeItems(): Promise<readonly NamedItem[]> {
-  const items = [...createApi(testAgent).routes.keys()].map((route) => readItem(`route ${route}`));
+  const items = createApi(testAgent).routes.map(({ method, path }) =>
+    readItem(`route ${method} ${path}`),
+  );
   const metrics = { contentType: 'text/plain', text: async () => '' };
   const health = must(await startHealth('127.0.0.1:0', testAgent, metrics));
   for (const path of ['/healthz', '/readyz', '/metrics']) {

@@ -2,17 +2,17 @@
  * Serves `/healthz` and `/readyz` for supervisors, and `/metrics` for Prometheus, on a separate listener. An
  * unauthenticated client can read only the state and the metrics there; everything else is on the Unix socket.
  */
-import { createServer, type ServerResponse } from 'node:http';
+import { createServer } from 'node:http';
 import { ok, type Result } from '@hedgerow/core';
+import { Hono } from 'hono/tiny';
 import type { Log } from '../contract/log.ts';
 import type { Status } from '../contract/status.ts';
+import { listenerOf, type NodeEnv } from '../support/http.ts';
 import { listenOn, parseEndpoint } from '../support/listen.ts';
 import { warnProgram } from '../support/warnProgram.ts';
 import type { AgentHandle } from './handle.ts';
 import type { Metrics } from './metrics.ts';
 import type { ApiServer } from './server.ts';
-
-const plainTextHeaders = { 'content-type': 'text/plain; charset=utf-8' };
 
 /**
  * Listens on `host:port`. Refusals: `http`.
@@ -29,29 +29,25 @@ export async function startHealth(
   hasFailed: () => boolean = () => false,
   log?: Log,
 ): Promise<Result<ApiServer & { readonly port: number }>> {
-  async function respond(url: string, response: ServerResponse): Promise<void> {
-    const [path = ''] = url.split('?');
-    if (path === '/metrics' && metrics !== undefined) {
-      const text = await metrics.text();
-      response.writeHead(200, { 'content-type': metrics.contentType }).end(text);
-      return;
-    }
-    const { status, text } = hasFailed()
-      ? { status: 503, text: 'failed' }
-      : healthResponse(path, agent);
-    response.writeHead(status, plainTextHeaders).end(`${text}\n`);
+  const app = new Hono<NodeEnv>();
+  if (metrics !== undefined) {
+    const headers = { 'content-type': metrics.contentType };
+    app.all('/metrics', async () => new Response(await metrics.text(), { headers }));
   }
-  const server = createServer(({ url = '' }, response) => {
-    respond(url, response).catch((error: unknown) => {
-      // The client is not authenticated, so only the program learns the cause.
-      response.writeHead(500, plainTextHeaders).end('internal error\n');
-      warnProgram(
-        log,
-        'HEDGEROW_INTERNAL',
-        `Hedgerow could not answer a monitoring request: ${error}`,
-      );
-    });
+  app.use(async (_, next) => (hasFailed() ? plainText(503, 'failed') : next()));
+  app.all('/healthz', () => plainText(200, 'ok'));
+  app.all('/readyz', () => readiness(agent.status()));
+  app.notFound(() => plainText(404, 'not found'));
+  app.onError((error) => {
+    // The client is not authenticated, so only the program learns the cause.
+    warnProgram(
+      log,
+      'HEDGEROW_INTERNAL',
+      `Hedgerow could not answer a monitoring request: ${error}`,
+    );
+    return plainText(500, 'internal error');
   });
+  const server = createServer(listenerOf(app));
   const port = await listenOn(server, parseEndpoint(endpoint), 'health checks');
   if (!port.ok) return port;
   const close = (): Promise<void> =>
@@ -62,19 +58,20 @@ export async function startHealth(
   return ok({ port: port.value, close });
 }
 
-function healthResponse(
-  path: string,
-  agent: Pick<AgentHandle, 'status'>,
-): { readonly status: number; readonly text: string } {
-  if (path === '/healthz') return { status: 200, text: 'ok' };
-  if (path !== '/readyz') return { status: 404, text: 'not found' };
-  const status = agent.status();
+function plainText(status: number, line: string): Response {
+  return new Response(`${line}\n`, {
+    status,
+    headers: { 'content-type': 'text/plain; charset=utf-8' },
+  });
+}
+
+function readiness(status: Status): Response {
   const { state, waiting } = status;
   const isRefused = waiting.some(({ code }) => code === 'route-refused');
-  if (isRefused) return { status: 503, text: `${state}, and this host refuses routes` };
-  if (state !== 'ready' && state !== 'isolated') return { status: 503, text: state };
+  if (isRefused) return plainText(503, `${state}, and this host refuses routes`);
+  if (state !== 'ready' && state !== 'isolated') return plainText(503, state);
   const problem = nameLogProblem(status);
-  return problem ? { status: 503, text: `names: ${problem}` } : { status: 200, text: state };
+  return problem ? plainText(503, `names: ${problem}`) : plainText(200, state);
 }
 
 /** Why a node without containers cannot serve names. Containers do not depend on the name log. */

@@ -1,184 +1,84 @@
-/** Routes HTTP requests by method and exact path, for the local API and the live map. Every error is JSON with a message. */
-import { isUtf8 } from 'node:buffer';
-import { type IncomingMessage, type ServerResponse, STATUS_CODES } from 'node:http';
+/** What the routers of the local API and the live map share. Every error is JSON with a message. */
+import { type RequestListener, type ServerResponse, STATUS_CODES } from 'node:http';
 import { type ParsedUrlQuery, parse as parseQuery } from 'node:querystring';
 import type { Duplex } from 'node:stream';
 import type { Refusal } from '@hedgerow/core';
-import { maxAddressListBytes } from '../support/inputFile.ts';
-import { splitFileBody } from './fileBody.ts';
-import { importPath } from './handle.ts';
-
-/** The size limit of a request body. */
-const maxBodyBytes = 64 * 1024;
-/** The size limit of an import, which carries a whole file as a JSON string. Escapes can double its size. */
-const maxImportBytes = 2 * maxAddressListBytes;
-/** The size up to which a body is parsed as a whole. Only an import can be larger. */
-const maxParsedBytes = 2 * 1024 * 1024;
-
-/** A parsed body, or the HTTP status and the reason for its rejection. */
-type BodyResult = Pick<RequestContext, 'body' | 'file'> | (Refusal & { readonly status: number });
-
-/**
- * Matches the paths that answer all invalid input with status 400. Older paths keep the statuses and codes of earlier
- * releases.
- */
-export const strictValidationPaths: RegExp = /^\/v1\/(durable|cluster\/)/;
-const invalidJsonRejection = {
-  status: 400,
-  code: 'input',
-  message: 'The body is not valid JSON in UTF-8.',
-};
-
-// The responses to invalid request bodies. Their codes must not change, because older clients match them.
-const bodyRejections = {
-  type: { status: 415, code: 'FST_ERR_CTP_INVALID_MEDIA_TYPE', message: 'Unsupported Media Type' },
-  size: { status: 413, code: 'FST_ERR_CTP_BODY_TOO_LARGE', message: 'Request body is too large' },
-  empty: {
-    status: 400,
-    code: 'FST_ERR_CTP_EMPTY_JSON_BODY',
-    message: "Body cannot be empty when content-type is set to 'application/json'",
-  },
-  syntax: {
-    status: 400,
-    code: 'FST_ERR_CTP_INVALID_JSON_BODY',
-    message: "Body is not valid JSON but content-type is set to 'application/json'",
-  },
-} as const;
-
-function mediaType({ headers }: IncomingMessage): string | undefined {
-  return headers['content-type']?.split(';')[0]?.trim().toLowerCase();
-}
-
-/** True if the request has a type other than JSON and plain text, or a body without a type. */
-function hasUnknownType(request: IncomingMessage): boolean {
-  const type = mediaType(request);
-  if (type !== undefined) return type !== 'application/json' && type !== 'text/plain';
-  const { 'content-length': length = '0', 'transfer-encoding': encoding } = request.headers;
-  return length !== '0' || encoding !== undefined;
-}
-
-/** Reads a request body: JSON as its value, and plain text as a string. Rejects if the client disconnects first. */
-async function readBody(
-  request: IncomingMessage,
-  path: string,
-  maxBytes: number,
-): Promise<BodyResult> {
-  if (hasUnknownType(request)) return bodyRejections.type;
-  const type = mediaType(request);
-  if (type === undefined) return { body: undefined };
-  if (Number(request.headers['content-length']) > maxBytes) return bodyRejections.size;
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  // Do not destroy the request if its body is rejected, because the connection must still carry the response.
-  for await (const chunk of request.iterator({ destroyOnReturn: false })) {
-    bytes += chunk.length;
-    if (bytes > maxBytes) return bodyRejections.size;
-    chunks.push(chunk);
-  }
-  const body = Buffer.concat(chunks.splice(0));
-  if (bytes > maxParsedBytes)
-    return type === 'text/plain' ? invalidJsonRejection : parseFileBody(body);
-  const text = body.toString();
-  const parsed = type === 'text/plain' ? { body: text } : parseJson(text);
-  const isInvalid = 'status' in parsed || !isUtf8(body);
-  return isInvalid && strictValidationPaths.test(path) ? invalidJsonRejection : parsed;
-}
-
-function parseFileBody(body: Buffer): BodyResult {
-  if (!isUtf8(body)) return invalidJsonRejection;
-  try {
-    const split = splitFileBody(body, maxBodyBytes);
-    if (split === undefined) return bodyRejections.size;
-    return { body: JSON.parse(split.fields, withoutPrototypes), file: split.file };
-  } catch {
-    return invalidJsonRejection;
-  }
-}
-
-function parseJson(text: string): BodyResult {
-  if (text === '') return bodyRejections.empty;
-  try {
-    return { body: JSON.parse(text.replace(/^\ufeff/, ''), withoutPrototypes) };
-  } catch {
-    return bodyRejections.syntax;
-  }
-}
-
-/** Throws on a key that would change a prototype if the value were merged into another object. */
-function withoutPrototypes(key: string, value: unknown): unknown {
-  const isConstructor = key === 'constructor' && Object.hasOwn(Object(value), 'prototype');
-  if (key === '__proto__' || isConstructor) throw new SyntaxError(`forbidden key ${key}`);
-  return value;
-}
-
-/** A request that matched a route, and its response. */
-export interface RequestContext {
-  readonly request: IncomingMessage;
-  readonly response: ServerResponse;
-  readonly query: ParsedUrlQuery;
-  /** The parsed request body, or undefined if there is none. */
-  readonly body: unknown;
-  /** The text of a large body's field `data`, which is then empty in `body`. */
-  readonly file?: Buffer | undefined;
-}
-
-/** Answers the requests of one route. If it throws, the client gets status 500. */
-type Responder = (context: RequestContext) => void | Promise<void>;
+import { RESPONSE_ALREADY_SENT } from '@hono/node-server/utils/response';
+import { Hono } from 'hono/tiny';
+import { listenerOf, type NodeEnv } from '../support/http.ts';
 
 /** A table of routes. A GET route also answers HEAD. */
-export class Router {
-  /** The responder of each route, keyed by `METHOD /path`. */
-  readonly routes: Map<string, Responder> = new Map();
-  readonly #openResponses = new Set<ServerResponse>();
-  #isClosed = false;
+export type Router = Hono<NodeEnv>;
 
-  /** The request listener of a server. */
-  readonly listener = (request: IncomingMessage, response: ServerResponse): void => {
-    if (this.#isClosed) {
-      response.setHeader('connection', 'close');
-      send(response, 503, 'application/json', httpError(503, 'Service Unavailable'));
-      return;
-    }
-    this.#openResponses.add(response);
-    response.once('close', () => this.#openResponses.delete(response));
-    this.#answer(request, response).catch((error: Partial<Refusal> | undefined) => {
-      const { code = 'internal', message = 'failed' } = error ?? {};
-      if (response.headersSent) response.destroy();
-      else sendError(response, 500, { code, message });
+/** Creates a router without routes. If a route throws, the client gets status 500. */
+export function createRouter(): Router {
+  return new Hono<NodeEnv>()
+    .notFound(({ req, env }) => {
+      const hasBadEscape = /%(?![\da-f]{2})/i.test(new URL(req.url).pathname);
+      if (hasBadEscape) return rejectUrl();
+      const message = `There is no ${env.incoming.method} ${env.incoming.url}. See /openapi.json.`;
+      return errorResponse(404, { code: 'not-found', message });
+    })
+    .onError(({ code = 'internal', message }: NodeJS.ErrnoException, { env }) => {
+      if (!env.outgoing.headersSent) return errorResponse(500, { code, message });
+      env.outgoing.destroy();
+      return RESPONSE_ALREADY_SENT;
     });
-  };
+}
 
+/** A router that answers the requests of a server. */
+export interface ServedRouter {
+  readonly listener: RequestListener;
   /** Ends all streams and refuses new requests. A request in progress is answered, and then its connection is closed. */
-  close(): void {
-    this.#isClosed = true;
-    for (const response of this.#openResponses) {
-      if (response.headersSent) response.end();
-      else response.setHeader('connection', 'close');
-    }
-  }
+  close(): void;
+}
 
-  async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const { method, url = '' } = request;
-    // Skip any scheme and host, because a client that treats the socket as a proxy sends a whole URL.
-    const [, rawPath = '', search = ''] = /^(?:https?:\/\/[^/]*)?([^?#]*).?(.*)/.exec(url) ?? [];
-    const path = decodePath(rawPath);
-    if (path === undefined) {
-      const message = `'${url}' is not a valid url component`;
-      return send(response, 400, 'application/json', httpError(400, message, 'FST_ERR_BAD_URL'));
-    }
-    const respond = this.routes.get(`${method === 'HEAD' ? 'GET' : method} ${path}`);
-    const hasBody = method === 'POST' && (respond !== undefined || !hasUnknownType(request));
-    const maxBytes = respond !== undefined && path === importPath ? maxImportBytes : maxBodyBytes;
-    const parsed = hasBody ? await readBody(request, path, maxBytes) : { body: undefined };
-    if ('status' in parsed) {
-      response.setHeader('connection', 'close');
-      return sendError(response, parsed.status, parsed);
-    }
-    if (respond !== undefined)
-      return respond({ request, response, query: parseQuery(search), ...parsed });
-    const message = `There is no ${method} ${url}. See /openapi.json.`;
-    sendError(response, 404, { code: 'not-found', message });
-  }
+/** Creates the request listener for `router`. */
+export function serveRouter(router: Router): ServedRouter {
+  const answer = listenerOf(router, rejectUrl);
+  const openResponses = new Set<ServerResponse>();
+  let isClosed = false;
+  return {
+    listener(request, response) {
+      if (isClosed) {
+        response.writeHead(503, { 'content-type': jsonType, connection: 'close' });
+        response.end(httpError(503, 'Service Unavailable'));
+        return;
+      }
+      openResponses.add(response);
+      response.once('close', () => openResponses.delete(response));
+      answer(request, response);
+    },
+    close() {
+      isClosed = true;
+      for (const response of openResponses) {
+        if (!response.headersSent) response.setHeader('connection', 'close');
+        else if (response.getHeader('content-type') === streamType) response.end();
+      }
+    },
+  };
+}
+
+/** The query parameters of a URL. A repeated one becomes a list. */
+export function queryOf(url: string): ParsedUrlQuery {
+  return parseQuery(new URL(url).search.slice(1));
+}
+
+const jsonType = 'application/json; charset=utf-8';
+
+/** A response whose body is already JSON. */
+export function jsonResponse(status: number, json: string | Uint8Array<ArrayBuffer>): Response {
+  const headers = { 'content-type': jsonType, 'content-length': `${Buffer.byteLength(json)}` };
+  return new Response(json, { status, headers });
+}
+
+/** A response with the code and the message of a refusal, and none of its other fields. */
+export function errorResponse(status: number, { code, message }: Refusal): Response {
+  return jsonResponse(status, JSON.stringify({ code, message }));
+}
+
+function rejectUrl(): Response {
+  return jsonResponse(400, httpError(400, 'The path is not a valid url', 'FST_ERR_BAD_URL'));
 }
 
 /** The body of an error that occurs before a route is chosen. */
@@ -200,43 +100,12 @@ export function rejectClient({ code = '' }: NodeJS.ErrnoException, socket: Duple
   socket.destroy();
 }
 
-function decodePath(path: string): string | undefined {
-  try {
-    return decodeURI(path);
-  } catch {
-    return undefined;
-  }
-}
-
-/** Sends a whole response. */
-export function send(
-  response: ServerResponse,
-  status: number,
-  type: string,
-  body: string | Uint8Array,
-): void {
-  const headers = { 'content-type': type, 'content-length': Buffer.byteLength(body) };
-  response.writeHead(status, headers).end(body);
-}
-
-/** The content type of every JSON answer. */
-export const jsonType = 'application/json; charset=utf-8';
-
-/** Sends a value as JSON. */
-export function sendJson(response: ServerResponse, status: number, value: unknown): void {
-  send(response, status, jsonType, JSON.stringify(value) ?? '');
-}
-
-/** Sends the code and the message of a refusal, and none of its other fields. */
-export function sendError(response: ServerResponse, status: number, error: Refusal): void {
-  sendJson(response, status, { code: error.code, message: error.message });
-}
-
 // Server-sent events, as browsers read them: https://html.spec.whatwg.org/multipage/server-sent-events.html
 
 /** Sends one server-sent event. `name` and `id` become its fields `event` and `id`. */
 type SendEvent = (data: unknown, meta?: { readonly name?: string; readonly id?: number }) => void;
 
+const streamType = 'text/event-stream';
 /** The interval of keep-alive comments, which show proxies and clients that the stream is alive. */
 const keepAliveIntervalMs = 15_000;
 /** A client that falls behind by this many bytes, beyond the initial backlog, is disconnected. It may reconnect. */
@@ -251,15 +120,16 @@ export function addStream(
   path: string,
   subscribe: (query: ParsedUrlQuery, send: SendEvent) => () => void,
 ): void {
-  router.routes.set(`GET ${path}`, ({ response, query }) => {
-    response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' });
+  // Write to Node's response, because Hono's `streamSSE` does not tell how far the client is behind.
+  router.get(path, ({ req, env: { outgoing: response } }) => {
+    response.setHeader('content-type', streamType).setHeader('cache-control', 'no-store');
     // Skip writes to a response that has ended. The router ends it some time before the `close` event.
     const write = (text: string): void => {
       if (!response.writableEnded) response.write(text);
     };
     write(':\n\n');
     let maxBuffered = Number.POSITIVE_INFINITY;
-    const stop = subscribe(query, (data, { name, id } = {}) => {
+    const stop = subscribe(queryOf(req.url), (data, { name, id } = {}) => {
       const head = `${id === undefined ? '' : `id: ${id}\n`}${name === undefined ? '' : `event: ${name}\n`}`;
       if (response.writableLength > maxBuffered) response.destroy();
       else write(`${head}data: ${JSON.stringify(data)}\n\n`);
@@ -270,5 +140,6 @@ export function addStream(
       clearInterval(keepAlive);
       stop();
     });
+    return RESPONSE_ALREADY_SENT;
   });
 }

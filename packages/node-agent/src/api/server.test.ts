@@ -19,6 +19,7 @@ import { type ApiServer, createApi, startApi } from './server.ts';
 import { testAgent } from './testAgent.ts';
 import { testRequest } from './testRequest.ts';
 
+const fetchClasses = [Request, Response];
 let dir: string;
 let servers: ApiServer[];
 beforeEach(() => {
@@ -110,7 +111,7 @@ describe('the local API refuses an invalid request', () => {
     ['unknown path', { url: '/v2/status' }, 404, /no GET \/v2\/status. See \/openapi.json/],
     ['wrong method', { ...leave, url: '/v1/status' }, 404, /no POST \/v1\/status/],
     ['truncated JSON', { ...leave, headers: json, payload: '{"now":' }, 400, /not valid JSON/],
-    ['empty body', { ...leave, headers: json, payload: '' }, 400, /cannot be empty/],
+    ['empty body', { ...leave, headers: json, payload: '' }, 400, /not valid JSON/],
     ['XML', { ...leave, headers: { 'content-type': 'text/xml' }, payload: 'x' }, 415, /Media/],
     ['too long', { ...leave, headers: json, payload: '9'.repeat(70_000) }, 413, /too large/],
     [
@@ -138,6 +139,7 @@ describe('the local API refuses an invalid request', () => {
 test.each([
   ['HEAD', { method: 'HEAD', url: '/v1/status' }],
   ['an escaped path', { url: '/v1/%73tatus' }],
+  ["the socket's path as the host", { url: '/v1/status', headers: { host: '%2Frun%2Fapi.sock' } }],
   ['a whole URL', { url: 'http://localhost/v1/status' }],
   ['a POST without a body', { method: 'POST', url: '/v1/leave' }],
   [
@@ -151,6 +153,22 @@ test.each([
   ],
 ])('the local API accepts %s', async (_name, request) => {
   expect((await testRequest(createApi(testAgent), request)).status).toBe(200);
+});
+
+test('malformed JSON has the code input on every route', async () => {
+  const headers = { 'content-type': 'application/json' };
+  for (const url of ['/v1/gc', '/v1/durable']) {
+    const request = { method: 'POST', url, headers, payload: '{' };
+    expect(await testRequest(createApi(testAgent), request)).toMatchObject({
+      status: 400,
+      answer: { code: 'input' },
+    });
+  }
+});
+
+test("the local API leaves the program's Request and Response alone", async () => {
+  await serve();
+  expect([Request, Response]).toEqual(fetchClasses);
 });
 
 test('the local API answers an exception with a 500 and its message', async () => {

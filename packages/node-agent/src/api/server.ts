@@ -4,6 +4,9 @@ import { existsSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { Socket } from 'node:net';
 import { issueText, ok, type Result } from '@hedgerow/core';
+import { RESPONSE_ALREADY_SENT } from '@hono/node-server/utils/response';
+import type { Context } from 'hono';
+import type { NodeEnv } from '../support/http.ts';
 import { clearSocket, listenPrivately } from '../support/privateSocket.ts';
 import { jsonInTurns } from '../support/turns.ts';
 import { type AgentHandle, apiSocketPath } from './handle.ts';
@@ -11,15 +14,15 @@ import { addJournalStream } from './journal.ts';
 import type { Operation } from './operation.ts';
 import { operations } from './operations.ts';
 import { isForHostsOnly, refuseOnPeer } from './peers.ts';
+import { type RequestInput, readBody } from './requestBody.ts';
 import {
-  jsonType,
-  type RequestContext,
-  Router,
+  createRouter,
+  errorResponse,
+  jsonResponse,
+  queryOf,
+  type Router,
   rejectClient,
-  send,
-  sendError,
-  sendJson,
-  strictValidationPaths,
+  serveRouter,
 } from './router.ts';
 
 /** A listener that can be closed; open requests are answered first. */
@@ -31,6 +34,8 @@ export interface ApiServer {
 const socketCheckIntervalMs = 1000;
 /** How long an idle connection stays open. */
 const keepAliveTimeout = 72_000;
+/** Matches the paths that answer all invalid input with status 400. Older paths keep the statuses of earlier releases. */
+const strictValidationPaths = /^\/v1\/(durable|cluster\/)/;
 
 /** Starts serving `<run>/api.sock`. Refusals: `already-running`, `socket`. */
 export async function startApi(runDir: string, agent: AgentHandle): Promise<Result<ApiServer>> {
@@ -61,7 +66,7 @@ export async function startApi(runDir: string, agent: AgentHandle): Promise<Resu
 async function serve(path: string, agent: AgentHandle): Promise<Result<ApiServer>> {
   const cleared = await clearSocket(path);
   if (!cleared.ok) return cleared;
-  const router = createApi(agent);
+  const router = serveRouter(createApi(agent));
   const server = createServer(router.listener).on('clientError', rejectClient);
   Object.assign(server, { keepAliveTimeout, requestTimeout: 0 });
   const listening = await listenPrivately(server, path);
@@ -76,10 +81,10 @@ async function serve(path: string, agent: AgentHandle): Promise<Result<ApiServer
 
 /** Creates the router of the local API, without listening on a socket. */
 export function createApi(agent: AgentHandle): Router {
-  const router = new Router();
-  router.routes.set('GET /openapi.json', async ({ response }) => {
+  const router = createRouter();
+  router.get('/openapi.json', async () => {
     const { openApi } = await import('./openApi.ts');
-    sendJson(response, 200, openApi());
+    return jsonResponse(200, JSON.stringify(openApi()));
   });
   addOperations(router, agent, operations);
   addJournalStream(router, agent);
@@ -93,34 +98,41 @@ export function addOperations(
   served: readonly Operation[],
 ): void {
   for (const operation of served) {
-    const { method, path } = operation;
-    router.routes.set(`${method} ${path}`, (context) => runOperation(operation, agent, context));
+    router.on(operation.method, operation.path, async (context) => {
+      if (operation.method === 'GET')
+        return runOperation(operation, agent, context, { fields: queryOf(context.req.url) });
+      const body = await readBody(context.env.incoming, operation.path);
+      if ('fields' in body) return runOperation(operation, agent, context, body);
+      context.env.outgoing.setHeader('connection', 'close');
+      return errorResponse(body.status, body);
+    });
   }
 }
 
 async function runOperation(
   operation: Operation,
   agent: AgentHandle,
-  { request, response, query, body, file }: RequestContext,
-): Promise<void> {
-  const isGet = operation.method === 'GET';
-  const input = operation.input.safeParse(isGet ? query : (body ?? {}), { error: issueText });
+  { env: { incoming, outgoing } }: Context<NodeEnv>,
+  { fields, file }: RequestInput,
+): Promise<Response> {
+  const input = operation.input.safeParse(fields, { error: issueText });
   if (!input.success) {
     const issue = input.error.issues[0];
     const fieldPath = issue?.path.join('.') || 'the input';
-    return sendError(response, 400, { code: 'input', message: `${fieldPath}: ${issue?.message}.` });
+    return errorResponse(400, { code: 'input', message: `${fieldPath}: ${issue?.message}.` });
   }
-  if (!isGet && (await hasDisconnected(request.socket))) return;
+  if (operation.method !== 'GET' && (await hasDisconnected(incoming.socket)))
+    return RESPONSE_ALREADY_SENT;
   const connection = new AbortController();
-  response.once('close', () => connection.abort());
+  outgoing.once('close', () => connection.abort());
   const result =
     agent.isPeer && isForHostsOnly(operation)
       ? refuseOnPeer()
       : await operation.run(agent, input.data, connection.signal, file);
-  if (result.ok) return send(response, 200, jsonType, await jsonInTurns(result.value));
+  if (result.ok) return jsonResponse(200, await jsonInTurns(result.value));
   const isInvalid =
     strictValidationPaths.test(operation.path) && /^(bad-|address$)/.test(result.error.code);
-  sendError(response, isInvalid ? 400 : 409, result.error);
+  return errorResponse(isInvalid ? 400 : 409, result.error);
 }
 
 /**

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
-import type { Router } from './router.ts';
+import { type Router, serveRouter } from './router.ts';
 
 /** A test request. Its method is GET by default. */
 interface TestRequest {
@@ -18,7 +18,7 @@ export async function testRequest(
   router: Router,
   { method = 'GET', url, headers = {}, payload }: TestRequest,
 ): Promise<{ readonly status: number | undefined; readonly answer: unknown }> {
-  const server = createServer(router.listener).listen(0, '127.0.0.1');
+  const server = createServer(serveRouter(router).listener).listen(0, '127.0.0.1');
   await once(server, 'listening');
   try {
     const { port } = server.address() as AddressInfo;

@@ -5,7 +5,7 @@ import { gunzipSync } from 'node:zlib';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { AgentHandle } from '../api/handle.ts';
 import { operations } from '../api/operations.ts';
-import { addStream, Router, send as sendBody } from '../api/router.ts';
+import { addStream, createRouter, type Router, serveRouter } from '../api/router.ts';
 import { type ApiServer, addOperations } from '../api/server.ts';
 import type { JournalEntry } from '../contract/journal.ts';
 import { listenOn, parseEndpoint } from '../support/listen.ts';
@@ -53,7 +53,7 @@ export async function startUi(options: UiOptions, agent: AgentHandle): Promise<R
   const { endpoint, token, page } = options;
   const listenAt = parseEndpoint(endpoint);
   const hostNames = [listenAt.host.toLowerCase(), hostname().toLowerCase()];
-  const app = new Router();
+  const app = createRouter();
   for (const file of page) addFile(app, file);
   const lastKnown = new LastKnownAllocations(agent);
   addOperations(
@@ -64,12 +64,13 @@ export async function startUi(options: UiOptions, agent: AgentHandle): Promise<R
   const recorder = new HistoryRecorder(agent, options.isKeyStored);
   const poller = new UsagePoller(agent, () => recorder.reachableMembers);
   addHistory(app, agent, recorder, poller);
-  const server = createGuardedServer(app.listener, token, hostNames);
+  const served = serveRouter(app);
+  const server = createGuardedServer(served.listener, token, hostNames);
   const port = await listenOn(server, listenAt, 'the live map');
   async function close(): Promise<void> {
     recorder.stop();
     lastKnown.stop();
-    app.close();
+    served.close();
     server.close();
     server.closeAllConnections();
   }
@@ -105,10 +106,11 @@ function createGuardedServer(
 }
 
 function addFile(app: Router, { path, type, body }: PageFile): void {
-  app.routes.set(`GET /${path}`, ({ request, response }) => {
-    const acceptsGzip = /\bgzip\b/.test(`${request.headers['accept-encoding']}`);
-    if (acceptsGzip) response.setHeader('content-encoding', 'gzip');
-    sendBody(response, 200, type, acceptsGzip ? body : gunzipSync(body));
+  app.get(`/${path}`, ({ req }) => {
+    const headers = { 'content-type': type };
+    return /\bgzip\b/.test(req.header('accept-encoding') ?? '')
+      ? new Response(body, { headers: { ...headers, 'content-encoding': 'gzip' } })
+      : new Response(gunzipSync(body), { headers });
   });
 }
 
@@ -152,7 +154,7 @@ interface PageFile {
   readonly path: string;
   readonly type: string;
   /** The file's content, compressed with gzip. */
-  readonly body: Buffer;
+  readonly body: Buffer<ArrayBuffer>;
 }
 
 /** The build replaces this name with a JSON string of the page's files, which is parsed only on demand. */

@@ -78,11 +78,11 @@ const rowsPerStep = 16;
  * Returns the bytes of `JSON.stringify(value)`, computed in slices because 10,000 rows take tens of milliseconds. It
  * slices a long array, whether that is the value or one of its fields. Such arrays must not change meanwhile.
  */
-export function jsonInTurns(value: unknown): Promise<Buffer> {
+export function jsonInTurns(value: unknown): Promise<Buffer<ArrayBuffer>> {
   return runInTurns(serialize(value));
 }
 
-function* serialize(value: unknown): Steps<Buffer> {
+function* serialize(value: unknown): Steps<Buffer<ArrayBuffer>> {
   const chunks: Buffer[] = [];
   const add = (text: string): void => void chunks.push(Buffer.from(text));
   if (isLongArray(value)) yield* addRows(value, add);

@@ -1,6 +1,8 @@
 /** The socket on which Docker calls: HTTP, one JSON object each way. */
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { Hono } from 'hono/tiny';
+import { listenerOf, type NodeEnv, readBytes } from '../../support/http.ts';
 import { clearSocket, listenPrivately } from '../../support/privateSocket.ts';
 import type { RequestBody } from './requestBody.ts';
 
@@ -13,35 +15,31 @@ const maxBytes = 64 * 1024;
 
 /** Serves `handler` over HTTP. Reports its exceptions to Docker and to `onBug`. */
 export function createCallServer(handler: CallHandler, onBug: (error: unknown) => void): Server {
-  return createServer(async (request, response) => {
-    const { status, body } = await replyTo(request, handler).catch((error: unknown) => {
-      onBug(error);
-      return { status: 200, body: { Error: `internal error in the driver: ${error}` } };
-    });
-    // Prevent connection reuse. If a reused connection turns out to be closed, as after a restart of the driver, Docker
-    // retries the call without its body.
-    response.writeHead(status, { 'content-type': contentType, connection: 'close' });
-    response.end(JSON.stringify(body));
+  const app = new Hono<NodeEnv>();
+  app.all('*', async ({ req, env }) => {
+    const requestBody = await read(env.incoming);
+    if (!requestBody.ok) return reply(200, { Error: requestBody.error.message });
+    const body = await handler(req.path, requestBody.value);
+    return body ? reply(200, body) : reply(404, { Err: `Unknown endpoint ${req.path}.` });
   });
+  app.onError((error) => {
+    onBug(error);
+    return reply(200, { Error: `internal error in the driver: ${error}` });
+  });
+  return createServer(listenerOf(app));
 }
 
-async function replyTo(request: IncomingMessage, handler: CallHandler) {
-  const requestBody = await read(request);
-  const body = requestBody.ok
-    ? await handler(request.url ?? '', requestBody.value)
-    : { Error: requestBody.error.message };
-  if (body !== undefined) return { status: 200, body };
-  return { status: 404, body: { Err: `Unknown endpoint ${request.url}.` } };
+function reply(status: number, body: object): Response {
+  // Prevent connection reuse. If a reused connection turns out to be closed, as after a restart of the driver, Docker
+  // retries the call without its body.
+  const headers = { 'content-type': contentType, connection: 'close' };
+  return Response.json(body, { status, headers });
 }
 
 async function read(request: IncomingMessage): Promise<Result<RequestBody>> {
-  let text = '';
-  request.setEncoding('utf8');
-  for await (const chunk of request) {
-    text += chunk;
-    if (text.length > maxBytes)
-      return refuse('too-long', `The request body must be at most ${maxBytes} bytes.`);
-  }
+  const text = (await readBytes(request, maxBytes))?.toString();
+  if (text === undefined)
+    return refuse('too-long', `The request body must be at most ${maxBytes} bytes.`);
   if (text.trim() === '') return ok({});
   try {
     const value: unknown = JSON.parse(text);
