@@ -65,6 +65,16 @@ test('a new passphrase is typed twice', async () => {
   });
 });
 
+test('a passphrase file in UTF-16 without a mark opens a key that was encrypted with its raw bytes', async () => {
+  const [path, file] = [join(home, 'authority.key'), join(home, 'words')];
+  const bytes = Buffer.from('green', 'utf16le');
+  must(encryptKeyFile(path, createKey(), bytes.toString()));
+  writeFileSync(file, bytes);
+  expect(must(await getPassphrase(asking(['--passphrase-file', file]), path))).toBe(
+    bytes.toString(),
+  );
+});
+
 test.each(['green', '\uFEFFgreen'])(
   'a passphrase file with a byte order mark opens a key that was encrypted with %j',
   async (value) => {

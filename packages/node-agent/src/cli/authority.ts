@@ -155,8 +155,8 @@ export async function readNewPassphrase({ command, io }: PromptContext): Promise
 }
 
 /**
- * Reads a passphrase from the first line of a file. Earlier versions kept a byte order mark in the passphrase, so that
- * form is returned if `decrypts` says that it decrypts the key.
+ * Reads a passphrase from the first line of a file. Earlier versions read every file as UTF-8 and kept a byte order
+ * mark, so that form is returned if `decrypts` says that it decrypts the key.
  */
 function readPassphraseFile(
   file: string,
@@ -164,9 +164,9 @@ function readPassphraseFile(
 ): Result<string> {
   try {
     const bytes = readInputBytes(file, 'passphrase file');
-    const [passphrase = ''] = decodeInput(bytes).split(/\r?\n/, 1);
     const [undecoded = ''] = bytes.toString().split(/\r?\n/, 1);
-    if (undecoded !== passphrase && decrypts?.(undecoded)) return ok(undecoded);
+    if (/[\0\ufeff\ufffd]/.test(undecoded) && decrypts?.(undecoded)) return ok(undecoded);
+    const [passphrase = ''] = decodeInput(bytes).split(/\r?\n/, 1);
     if (passphrase !== '') return ok(passphrase);
     return refuse('passphrase-file', `The first line of ${file} is empty. Nothing was changed.`);
   } catch (error) {

@@ -40,7 +40,7 @@ export interface DurableImportOptions {
         readonly poolDefinitions?: string | undefined;
       }
     | undefined;
-  /** The encoding of bytes that are neither UTF-8 nor UTF-16, such as `windows-1252`. */
+  /** The encoding of bytes that are not UTF-8 and have no byte order mark, such as `windows-1252`. */
   readonly encoding?: string | undefined;
   readonly signal?: AbortSignal | undefined;
 }

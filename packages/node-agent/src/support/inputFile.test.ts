@@ -14,9 +14,7 @@ const text = 'name: bücher\r\n';
 it.each([
   ['UTF-8', Buffer.from(text)],
   ['UTF-8 with a mark', Buffer.from(`\uFEFF${text}`)],
-  ['UTF-16LE', Buffer.from(text, 'utf16le')],
   ['UTF-16LE with a mark', Buffer.from(`\uFEFF${text}`, 'utf16le')],
-  ['UTF-16BE', Buffer.from(text, 'utf16le').swap16()],
   ['UTF-16BE with a mark', Buffer.from(`\uFEFF${text}`, 'utf16le').swap16()],
 ])('input in %s is decoded alike from a file and from a stream', async (_, bytes) => {
   writeFileSync(path, bytes);
@@ -25,6 +23,14 @@ it.each([
     for (const byte of bytes) yield Uint8Array.of(byte);
   }
   expect(await readInputStream(byteByByte(), 'token')).toBe(text);
+});
+
+it.each([
+  ['UTF-16LE', Buffer.from(text, 'utf16le')],
+  ['UTF-16BE', Buffer.from(text, 'utf16le').swap16()],
+])('input in %s without a mark is refused', (_, bytes) => {
+  writeFileSync(path, bytes);
+  expect(() => readInputText(path, 'token')).toThrow('Save the file as UTF-8');
 });
 
 it('an input file of exactly the size limit is read, and one byte more is refused', () => {

@@ -3,6 +3,7 @@
  * once. Failures are thrown like those of `readFileSync`, for `fileErrorText` to describe.
  */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 
 const kibibyte = 1024;
 const mebibyte = 1024 * kibibyte;
@@ -83,24 +84,22 @@ export async function readStreamBytes(
   return Buffer.concat(chunks);
 }
 
-/** Decodes UTF-8 or UTF-16 and drops a byte order mark. */
-export function decodeInput(bytes: Buffer): string {
-  const encoding = unicodeEncodingOf(bytes);
-  const littleEndian = encoding === 'utf-16be' ? Buffer.from(bytes).swap16() : bytes;
-  return littleEndian.toString(encoding === 'utf-8' ? 'utf8' : 'utf16le').replace(/^\uFEFF+/, '');
+/** Decodes UTF-8, or the encoding that a byte order mark names. Throws for UTF-16 without a mark. */
+export function decodeInput(bytes: Uint8Array): string {
+  // The decoder drops one mark. A tool that did not expect a mark may have added another.
+  const text = legacyHookDecode(bytes).replace(/^\uFEFF+/, '');
+  if (isUnmarkedUtf16(text)) throw new TypeError(unmarkedUtf16Text);
+  return text;
 }
 
-/**
- * Recognizes UTF-16 by its byte order mark, or by the zero byte of its first character, which is ASCII in every format that is
- * read here.
- */
-export function unicodeEncodingOf(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
-  const [first, second] = bytes;
-  if (bytes.length % 2 === 1) return 'utf-8';
-  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
-  const isBigEndian = (first === 0xfe && second === 0xff) || (first === 0 && Boolean(second));
-  return isBigEndian ? 'utf-16be' : 'utf-8';
+/** True for UTF-16 that was read as UTF-8. Every format here starts with ASCII, so one of two characters is then zero. */
+export function isUnmarkedUtf16(text: string): boolean {
+  return /^(?:\0[^\0]|[^\0]\0)/.test(text);
 }
+
+/** Why such a file is refused, and what to do. */
+export const unmarkedUtf16Text =
+  'it looks like UTF-16 without a byte order mark. Save the file as UTF-8';
 
 /** Refuses a regular file before any of it is read. Only reading shows the size of a pipe or device. */
 function checkFileSize(file: number, kind: InputKind): void {

@@ -1,8 +1,13 @@
 /** Decodes a file of durable addresses. It never guesses a legacy encoding, because a wrong guess would change names. */
 import { isUtf8 } from 'node:buffer';
 import { TextDecoder } from 'node:util';
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { maxAddressListBytes, unicodeEncodingOf } from '../../../support/inputFile.ts';
+import {
+  isUnmarkedUtf16,
+  maxAddressListBytes,
+  unmarkedUtf16Text,
+} from '../../../support/inputFile.ts';
 import { trimBytes } from '../../../support/jsonItems.ts';
 import { refuseBadFile } from './rows.ts';
 
@@ -25,6 +30,7 @@ export function decodeFile(data: string | Uint8Array, encoding?: string): Result
   while (bytes.toString('utf8', 0, 3) === '\ufeff') bytes = bytes.subarray(3);
   if (bytes.toString('latin1', 0, 4) === 'PK\x03\x04')
     return refuseBadFile('it is a workbook or archive. Save it as CSV');
+  if (isUnmarkedUtf16(bytes.toString('utf8', 0, 8))) return refuseBadFile(unmarkedUtf16Text);
   if (trimBytes(bytes).length === 0) return refuseBadFile('it is empty');
   // Refuse a literal U+FFFD, which marks bytes that could not be decoded. Exports write that character as an escape.
   const invalidOffset = bytes.indexOf('\ufffd');
@@ -44,12 +50,13 @@ function decodeBytes(bytes: Uint8Array, encoding: string = 'utf-8'): Result<Buff
       `There is no \`encoding\` "${encoding}". Use one such as windows-1252.`,
     );
   }
-  const unicodeEncoding = unicodeEncodingOf(bytes);
+  const markedEncoding = getBOMEncoding(bytes);
   // Copy the bytes, because the caller may reuse its buffer while the import runs.
-  if (unicodeEncoding === 'utf-8' && isUtf8(bytes)) return ok(Buffer.from(bytes));
-  return ok(toUtf8(bytes, bytes.includes(0) ? new TextDecoder(unicodeEncoding) : decoder));
+  if (isUtf8(bytes) && !bytes.includes(0)) return ok(Buffer.from(bytes));
+  return ok(toUtf8(bytes, markedEncoding ? new TextDecoder(markedEncoding) : decoder));
 }
 
+/** Decodes in slices, because the whole text may not fit into a string. */
 function toUtf8(bytes: Uint8Array, decoder: TextDecoder): Buffer {
   const slices: Buffer[] = [];
   for (let at = 0; at < bytes.length; at += sliceBytes)

@@ -53,6 +53,14 @@ test.each([
   ]);
 });
 
+test('UTF-16 without a byte order mark is imported only if its encoding is specified', async () => {
+  const bytes = Buffer.from('name,address\nlaptop,10.8.0.2', 'utf16le');
+  expect(await parseFile(bytes)).toMatchObject({
+    error: { code: 'bad-file', message: expect.stringContaining('Save the file as UTF-8') },
+  });
+  expect(must(await parseFile(bytes, 'utf-16le'))).toMatchObject([{ name: 'laptop' }]);
+});
+
 test('a file that is not UTF-8 is imported only if its encoding is specified', async () => {
   const bytes = Buffer.from('name,address\nb\xfcro\x80,10.8.0.2', 'latin1');
   expect(await parseFile(bytes)).toMatchObject({
