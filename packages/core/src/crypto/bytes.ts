@@ -1,6 +1,6 @@
 // Bytes, hex and SHA-256: the few helpers that the rest of core shares.
 import { sha256 } from '@noble/hashes/sha2.js';
-import { concatBytes, hexToBytes, utf8ToBytes } from '@noble/hashes/utils.js';
+import { bytesToHex, concatBytes, hexToBytes, utf8ToBytes } from '@noble/hashes/utils.js';
 
 /** Bytes of an Ed25519 signature (RFC 8032). */
 export const signatureLength = 64;
@@ -20,20 +20,9 @@ export function sha256Hex(bytes: Uint8Array): string {
   return toHex(sha256(bytes));
 }
 
-const hexDigits = utf8ToBytes('0123456789abcdef');
-/** Bytes converted per call of `String.fromCharCode`, to stay below the limit on a call's arguments. */
-const maxBytesPerCall = 4_096;
-
-/**
- * Lower-case hex, two digits per byte. Built in one call, because a concatenated string keeps all its parts in memory.
- */
+/** Lower-case hex, two digits per byte. */
 export function toHex(bytes: Uint8Array): string {
-  if (bytes.length > maxBytesPerCall)
-    return toHex(bytes.subarray(0, maxBytesPerCall)) + toHex(bytes.subarray(maxBytesPerCall));
-  const codes: number[] = [];
-  for (const byte of bytes)
-    codes.push(hexDigits[byte >> 4] as number, hexDigits[byte & 15] as number);
-  return String.fromCharCode(...codes);
+  return bytesToHex(bytes);
 }
 
 /** The bytes of lower-case hex, or undefined when the text is anything else. */

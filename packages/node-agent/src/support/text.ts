@@ -59,9 +59,9 @@ export function shellQuote(word: string): string {
  * use them to colour, move or overwrite text on the terminal.
  */
 const controlChars = /[\p{Cc}\u2028-\u202e\u2066-\u2069]/gu;
-/** Matches the colour sequences of `paint` and `colourByTone`, and each control character except newline and tab. */
+/** Matches the colour sequences of `colourByIndex` and `colourByTone`, and each control character except newline and tab. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: colours begin with an escape character
-const colourOrControl = /\u001b\[(?:0|2|3[1-3]|30;48;5;\d{1,3})m|[^\P{Cc}\n\t]/gu;
+const colourOrControl = /\u001b\[(?:0|2|22|3[1-39]|30;48;5;\d{1,3})m|[^\P{Cc}\n\t]/gu;
 const replacementChar = '\ufffd';
 
 /**

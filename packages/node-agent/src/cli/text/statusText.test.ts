@@ -92,7 +92,7 @@ test('status prints problems first, then the node and its pools, and then the ho
 
 test('status colours alarms if colours are on, and has the same text without them', () => {
   const coloured = statusText(status, { colour: true });
-  expect(coloured).toContain('\u001b[31mALARMS\u001b[0m');
+  expect(coloured).toContain('\u001b[31mALARMS\u001b[39m');
   // biome-ignore lint/suspicious/noControlCharactersInRegex: colours begin with an escape character
   expect(coloured.replaceAll(/\u001b\[[\d;]*m/g, '')).toBe(statusText(status, plain));
 });

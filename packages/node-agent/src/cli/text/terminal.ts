@@ -1,5 +1,6 @@
-import type { JournalEntry } from '../../contract/journal.ts';
 /** Small helpers for text on a terminal. */
+import { stripVTControlCharacters, styleText } from 'node:util';
+import type { JournalEntry } from '../../contract/journal.ts';
 
 /** The capabilities of the terminal. */
 export interface Screen {
@@ -14,17 +15,19 @@ const palette = [114, 117, 180, 216, 183, 223, 152, 80, 150, 147, 222, 141];
 /** Puts text on the palette's background colour at `index`. Unchanged without `colour` or an index. */
 export function colourByIndex(text: string, index: number | undefined, colour: boolean): string {
   if (!colour || index === undefined) return text;
+  // `styleText` has no 256-colour palette.
   return `\u001b[30;48;5;${palette[index % palette.length]}m${text}\u001b[0m`;
 }
 
-const ansiCodeByTone = { good: 32, doubtful: 33, bad: 31, quiet: 2 } as const;
+const styleByTone = { good: 'green', doubtful: 'yellow', bad: 'red', quiet: 'dim' } as const;
 
 /** The severity that a text's colour conveys. */
-export type Tone = keyof typeof ansiCodeByTone;
+export type Tone = keyof typeof styleByTone;
 
 /** Colours text by its severity, if `colour` is set. */
 export function colourByTone(text: string, tone: Tone | undefined, colour: boolean): string {
-  return colour && tone !== undefined ? `\u001b[${ansiCodeByTone[tone]}m${text}\u001b[0m` : text;
+  if (!colour || tone === undefined) return text;
+  return styleText(styleByTone[tone], text, { validateStream: false });
 }
 
 /** Columns padded to one width each; the last one is not padded. */
@@ -56,8 +59,7 @@ function pad(cell: string, width: number): string {
 }
 
 function visibleLength(text: string): number {
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: colours begin with an escape character
-  return text.replaceAll(/\u001b\[[\d;]*m/g, '').length;
+  return stripVTControlCharacters(text).length;
 }
 
 /** Formats an event as one line, in local time: `12:00:01 warn  birch is unreachable`. */
