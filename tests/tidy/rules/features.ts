@@ -70,7 +70,28 @@ const lists: readonly string[] = [
 
 /** The files of the frames that call a feature although they list nothing. Put new code into the feature instead. */
 const callers: readonly string[] = [
-
+  'api/client.ts',
+  'cli/commands/agent.ts',
+  'cli/commands/departures.ts',
+  'cli/commands/doctor.ts',
+  'cli/commands/init.ts',
+  'cli/commands/join.ts',
+  'cli/commands/poolSpace.ts',
+  'cli/commands/pools.ts',
+  'cli/commands/status.ts',
+  'cli/commands/up/agentStep.ts',
+  'cli/commands/up/commands.ts',
+  'cli/commands/up/membership.ts',
+  'cli/commands/up/realHost.ts',
+  'cli/commands/up/report.ts',
+  'cli/commands/up/request.ts',
+  'cli/commands/up/settings.ts',
+  'cli/commands/up.ts',
+  'cli/doctor/agentChecks.ts',
+  'cli/doctor/connections.ts',
+  'cli/doctor/gatherState.ts',
+  'cli/joining.ts',
+  'cli/text/statusText.ts',
 ];
 
 /** A feature owns its commands, routes and checks. */

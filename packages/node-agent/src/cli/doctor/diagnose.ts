@@ -1,5 +1,6 @@
 /** The table of all checks. They are pure functions of the facts about a host. */
 
+import { checkForgottenHosts, checkOfflineBlocks, checkOverlaps, checkSmallPools } from '../../containers/doctor/poolChecks.ts';
 import type { RecoveryStatus } from '../../contract/status.ts';
 import { checkNames } from '../../dns/doctor/checks.ts';
 import { isRemoved, servesContainers } from '../../member/wording/conditions.ts';
@@ -24,13 +25,9 @@ import {
   checkAgent,
   checkClocks,
   checkDirectories,
-  checkForgottenHosts,
-  checkOfflineBlocks,
   checkOperators,
-  checkOverlaps,
   checkPeers,
   checkPorts,
-  checkSmallPools,
 } from './agentChecks.ts';
 import { checkDuplicates } from './duplicates.ts';
 import type { AgentFacts, Facts } from './facts.ts';

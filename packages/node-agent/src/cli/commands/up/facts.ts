@@ -3,7 +3,8 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { type DnsFacts, inspectDns } from '../../../dns/setup/steps.ts';
 import { type MissingModule, missingModules } from '../../../network/setup/kernelModules.ts';
 import { gatherNetworks, type NetworkFacts } from '../../../runtimes/setup/networks.ts';
-import { networkName, type Runtime } from '../../../runtimes/setup/runtime.ts';
+import { type AttachedContainers, attachedContainers } from '../../../runtimes/setup/steps.ts';
+import type { Runtime } from '../../../runtimes/setup/runtime.ts';
 import { recordedRuntimes } from '../../../runtimes/setup/runtimeRecord.ts';
 import { upDoneFile } from '../../config/paths.ts';
 import { type Host, hasService, type LocalMember } from '../../system/host.ts';
@@ -37,12 +38,6 @@ export interface UpFacts extends NetworkFacts, DnsFacts {
    * routes and containers then include Hedgerow's own.
    */
   readonly hostRanges: readonly UsedRange[];
-}
-
-/** The containers that one runtime has on the network of `up`. */
-interface AttachedContainers {
-  readonly program: string;
-  readonly names: readonly string[];
 }
 
 /** The facts from which `planDown` plans. Those about the node are documented at the methods of `LocalNode`. */
@@ -134,26 +129,3 @@ async function memberToRemove(
   return refuse(code, `${message} To clean up this host alone, run "hedgerow down --force".`);
 }
 
-async function attachedContainers(
-  host: Host,
-  runtimes: readonly Runtime[],
-): Promise<Result<readonly AttachedContainers[]>> {
-  const attached: AttachedContainers[] = [];
-  for (const { id: program } of runtimes.filter(({ remove }) => remove)) {
-    const listed = await host.exec(
-      program,
-      'ps',
-      '--all',
-      `--filter=network=${networkName}`,
-      '--format={{.Names}}',
-    );
-    if (!listed.ok)
-      return refuse(
-        'install',
-        `${listed.error.message}. Fix this, or pass --skip ${program}. Nothing was changed.`,
-      );
-    const names = listed.value.split('\n').filter(Boolean);
-    if (names.length > 0) attached.push({ program, names });
-  }
-  return ok(attached);
-}

@@ -10,15 +10,13 @@ import {
 } from '../../../network/setup/encryption.ts';
 import { forwardingStep } from '../../../network/setup/forwarding.ts';
 import { checkModules } from '../../../network/setup/kernelModules.ts';
-import { checkExistingNetworks } from '../../../runtimes/setup/existingNetworks.ts';
-import { networkPools } from '../../../runtimes/setup/networkPools.ts';
-import { networkName, type Runtime } from '../../../runtimes/setup/runtime.ts';
-import { checkNoOverlap, type UsedRange } from '../../system/ranges.ts';
+import { networkSteps, setupWarnings } from '../../../runtimes/setup/steps.ts';
+import type { UsedRange } from '../../system/ranges.ts';
 import { startAgentStep } from './agentStep.ts';
 import type { UpFacts } from './facts.ts';
-import { planMembership, stillMemberText } from './membership.ts';
+import { planMembership } from './membership.ts';
 import type { UpRequest } from './request.ts';
-import type { Plan, Step } from './runner.ts';
+import type { Plan } from './runner.ts';
 import { mergeSettings, settingsSteps } from './settings.ts';
 
 /** Plans the steps of `hedgerow up`. It changes nothing, so a refusal leaves the host as it was. */
@@ -78,49 +76,3 @@ function foreignRanges(
   return hostRanges.filter(({ device }) => device === undefined || !ownBridges.has(device));
 }
 
-function setupWarnings({ cni, runtimes }: UpFacts): readonly string[] {
-  return [
-    ...cni.unreadable.map(
-      ({ path, why }) =>
-        `warning: cannot check ${path} for ranges that overlap the pools: ${why}. Fix or remove it, and repeat "hedgerow up"`,
-    ),
-    ...runtimes.flatMap(({ name, obstacle }) =>
-      obstacle ? `warning: ${name} gets no network: ${obstacle}, and repeat "hedgerow up"` : [],
-    ),
-  ];
-}
-
-/**
- * Returns the steps that create each runtime's network. They choose and check the pools when they run, because only a
- * running agent knows the pools.
- */
-function networkSteps(
-  runtimes: readonly Runtime[],
-  usedRanges: readonly UsedRange[],
-  hasDns: boolean,
-): readonly Step[] {
-  return runtimes.map((runtime, at) => ({
-    title: `Create the ${runtime.name} network ${networkName}, unless it exists`,
-    async run(host) {
-      const all = await host.node.pools();
-      if (!all.ok) return all;
-      const pools = networkPools(all.value);
-      if (!pools.ok) return pools;
-      if (at === 0) {
-        // Check the existing networks of all runtimes in the first step, so that one refusal names them all.
-        const networkCheck = checkExistingNetworks(host, runtimes, all.value);
-        if (!networkCheck.ok) return networkCheck;
-      }
-      const overlapCheck = checkNoOverlap(pools.value, usedRanges, stillMemberText);
-      if (!overlapCheck.ok) return overlapCheck;
-      if (at === 0 && host.isInstalled('firewall-cmd')) {
-        // Let the agent finish with firewalld, which the runtimes also change when they create a network.
-        const written = await host.node.waitForForwarding();
-        if (!written.ok) return written;
-      }
-      const mtu = await host.node.networkMtu();
-      if (!mtu.ok) return mtu;
-      return runtime.create(host, { pools: pools.value, hasDns, mtu: mtu.value });
-    },
-  }));
-}
