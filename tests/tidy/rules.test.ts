@@ -121,7 +121,10 @@ const examples: Readonly<Record<keyof typeof rules, Examples>> = {
     ],
   },
   frameImports: {
-    bad: [agentImport('cli/a.ts', '../network/setup/a.ts'), agentImport('map/a.ts', '../ipam/a.ts')],
+    bad: [
+      agentImport('cli/a.ts', '../network/setup/a.ts'),
+      agentImport('map/a.ts', '../ipam/a.ts'),
+    ],
     good: [
       agentImport('cli/commands/all.ts', '../../ipam/commands/a.ts'),
       agentImport('cli/a.ts', '../member/a.ts'),

@@ -7,7 +7,8 @@ import { type NamedItem, unionOf } from './shapes.ts';
 import type { TypeReader } from './typeReader.ts';
 
 /** The command line: its frame, and the commands and steps of each feature. */
-const cli = /\/packages\/node-agent\/src\/(cli|kubernetes|(?!member)\w+\/(commands|doctor|setup))\//;
+const cli =
+  /\/packages\/node-agent\/src\/(cli|kubernetes|(?!member)\w+\/(commands|doctor|setup))\//;
 const commandFolders = /\/packages\/node-agent\/src\/\w+\/commands\//;
 
 /** One item for each command that prints JSON, and one for the error document of all commands. */

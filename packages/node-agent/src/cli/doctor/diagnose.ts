@@ -1,6 +1,11 @@
 /** The table of all checks. They are pure functions of the facts about a host. */
 
-import { checkForgottenHosts, checkOfflineBlocks, checkOverlaps, checkSmallPools } from '../../containers/doctor/poolChecks.ts';
+import {
+  checkForgottenHosts,
+  checkOfflineBlocks,
+  checkOverlaps,
+  checkSmallPools,
+} from '../../containers/doctor/poolChecks.ts';
 import type { RecoveryStatus } from '../../contract/status.ts';
 import { checkNames } from '../../dns/doctor/checks.ts';
 import { isRemoved, servesContainers } from '../../member/wording/conditions.ts';

@@ -67,7 +67,9 @@ export function planDns(settings: Settings, facts: DnsFacts): DnsPlan {
 }
 
 /** Inspects the host for `planDns`. */
-export async function inspectDns(host: Host): Promise<Pick<DnsFacts, 'dnsObstacle' | 'isDnsEnabled'>> {
+export async function inspectDns(
+  host: Host,
+): Promise<Pick<DnsFacts, 'dnsObstacle' | 'isDnsEnabled'>> {
   return { dnsObstacle: await dnsObstacle(host), isDnsEnabled: isDnsEnabled(host) };
 }
 

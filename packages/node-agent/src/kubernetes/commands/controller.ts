@@ -1,8 +1,8 @@
 /** `hedgerow controller`: follows the Nodes of Kubernetes, in the foreground, until SIGTERM or SIGINT. */
 import { refuse } from '@hedgerow/core';
-import { parseEndpoint } from '../../support/listen.ts';
 import type { CommandSpec } from '../../cli/commands/types.ts';
 import { parseDuration } from '../../cli/config/index.ts';
+import { parseEndpoint } from '../../support/listen.ts';
 import { openKubernetes } from '../client/index.ts';
 import { orderSignerFromSecret } from '../manager/secrets.ts';
 

@@ -7,8 +7,8 @@ import { createServer } from 'node:http';
 import { hostname } from 'node:os';
 import { ok, type Result } from '@hedgerow/core';
 import { callAgent } from '../../api/index.ts';
-import { type Endpoint, listenOn } from '../../support/listen.ts';
 import type { Status } from '../../contract/status.ts';
+import { type Endpoint, listenOn } from '../../support/listen.ts';
 import { type KubernetesClient, type Nodes, pause, watchNodes } from '../client/index.ts';
 import { createAlarmPoll } from './alarms.ts';
 import {

@@ -6,8 +6,8 @@ import { defaultRunDir } from '@hedgerow/core/internal/claims';
 import { defaultStateDir } from '../../cli/config/paths.ts';
 import { processIo, writeLine } from '../../cli/io.ts';
 import { defaultCheckIntervalMs, defaultEngineSocket } from '../docker/defaults.ts';
-import { runDriver } from './runDocker.ts';
 import { usesOnlyDriverDefaults } from './defaultStart.ts';
+import { runDriver } from './runDocker.ts';
 
 const stderrDescriptor = 2;
 

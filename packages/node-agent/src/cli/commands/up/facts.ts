@@ -3,9 +3,9 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { type DnsFacts, inspectDns } from '../../../dns/setup/steps.ts';
 import { type MissingModule, missingModules } from '../../../network/setup/kernelModules.ts';
 import { gatherNetworks, type NetworkFacts } from '../../../runtimes/setup/networks.ts';
-import { type AttachedContainers, attachedContainers } from '../../../runtimes/setup/steps.ts';
 import type { Runtime } from '../../../runtimes/setup/runtime.ts';
 import { recordedRuntimes } from '../../../runtimes/setup/runtimeRecord.ts';
+import { type AttachedContainers, attachedContainers } from '../../../runtimes/setup/steps.ts';
 import { upDoneFile } from '../../config/paths.ts';
 import { type Host, hasService, type LocalMember } from '../../system/host.ts';
 import { hasLostState } from '../../system/lostState.ts';
@@ -128,4 +128,3 @@ async function memberToRemove(
   const { code, message } = member.error;
   return refuse(code, `${message} To clean up this host alone, run "hedgerow down --force".`);
 }
-

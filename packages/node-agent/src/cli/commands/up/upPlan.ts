@@ -75,4 +75,3 @@ function foreignRanges(
   const ownBridges = new Set([bridgeName, ...bridges]);
   return hostRanges.filter(({ device }) => device === undefined || !ownBridges.has(device));
 }
-

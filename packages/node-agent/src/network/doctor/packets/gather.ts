@@ -28,12 +28,18 @@ const maxParallelProbes = 4;
  * Sends test packets through each network, as a container would. `facts` has all else that `doctor` gathered. Never
  * rejects.
  */
-export async function gatherPackets(facts: Facts, host: Host, probeNames?: NameProbe): Promise<readonly PacketFacts[]> {
+export async function gatherPackets(
+  facts: Facts,
+  host: Host,
+  probeNames?: NameProbe,
+): Promise<readonly PacketFacts[]> {
   const networks = probedNetworks(facts);
   const results: PacketFacts[] = [];
   for (let at = 0; at < networks.length; at += maxParallelProbes) {
     const batch = networks.slice(at, at + maxParallelProbes);
-    results.push(...(await Promise.all(batch.map((each) => examineNetwork(each, facts, host, probeNames)))));
+    results.push(
+      ...(await Promise.all(batch.map((each) => examineNetwork(each, facts, host, probeNames)))),
+    );
   }
   return results;
 }
@@ -57,9 +63,9 @@ async function examineNetwork(
   const skipReason = probeSkipReason(network, facts, host);
   const outcome: ProbeOutcome = skipReason
     ? { skipped: skipReason }
-    : await runPacketProbe(network, dirs, targets, probeNames).catch(
-        ({ message }: Error) => ({ skipped: message }),
-      );
+    : await runPacketProbe(network, dirs, targets, probeNames).catch(({ message }: Error) => ({
+        skipped: message,
+      }));
   const untested = { label: network.label, repair: network.repair, paths: [] };
   if (!outcome.isSubnetFull) return { ...untested, ...outcome };
   const explanation = await explainFullNetwork(network, facts, host);
