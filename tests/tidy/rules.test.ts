@@ -209,7 +209,7 @@ const examples: Readonly<Record<keyof typeof rules, Examples>> = {
     good: [
       inAgent("import { openSync, type Stats } from 'node:fs'; openSync(path, 'r');"),
       inAgent("import { rmSync } from 'node:fs';", 'support/disk.ts'),
-      inAgent("import { rmSync } from 'node:fs';", 'rundir/a.ts'),
+      inAgent("import { rmSync } from 'node:fs';", 'containers/rundir/a.ts'),
     ],
   },
   folderCycles: {
