@@ -8,6 +8,15 @@ import { compareArchives } from './names/compareArchives.ts';
 import { SharedNames } from './names/nameLog.ts';
 import { replicateNames } from './names/replicate.ts';
 import { IpamState } from './state.ts';
+import type { Alarm, ClusterEvent } from '@hedgerow/core/internal/cluster';
+import type { Status } from '../contract/status.ts';
+import type { DurablePoolViews } from '../member/addresses/durablePoolViews.ts';
+import type { Vote } from '../member/vote.ts';
+import { nameLogViews } from './names/sharedViews.ts';
+import { alarmsForNames, stateWithNameLog, waitingForNames } from './names/status.ts';
+import type { Agent } from '../contract/agent.ts';
+import { createMethodContext } from '../member/operations/guard.ts';
+import { nameMethods } from './methods.ts';
 
 /** The feature is idle until the cluster has a `durable=only` pool. Codes: `storage-...`. */
 export function ipam(): FeatureSpec {
@@ -20,12 +29,19 @@ export function ipam(): FeatureSpec {
 }
 
 class IpamFeature extends IpamState implements Feature {
+  readonly vote: Vote;
+  readonly durablePools: DurablePoolViews;
   readonly #parts: Parts;
 
   constructor(parts: Parts, sharedNames: SharedNames) {
     super(sharedNames);
     this.#parts = parts;
-    parts.sharedNames = sharedNames;
+    this.vote = nameLogVote(parts, sharedNames);
+    this.durablePools = nameLogViews(parts);
+  }
+
+  methods(stopSignal: AbortSignal, earlier: Agent): Partial<Agent> {
+    return nameMethods(createMethodContext(this.#parts, stopSignal), earlier);
   }
 
   tasks(): FeatureTasks {
@@ -38,4 +54,32 @@ class IpamFeature extends IpamState implements Feature {
   onFrame(from: MemberId, frame: Uint8Array): void {
     this.sharedNames.receive(from, frame);
   }
+
+  onEvent({ type }: ClusterEvent): void {
+    // A member that drains may have to give up its vote.
+    if (type === 'draining') this.sharedNames.refresh();
+  }
+
+  alarms(): readonly Alarm[] {
+    return alarmsForNames(this);
+  }
+
+  extendStatus(status: Status): Status {
+    return { ...status, ...stateWithNameLog(this.#parts, status.state) };
+  }
+}
+
+function nameLogVote(parts: Parts, log: SharedNames): Vote {
+  return {
+    isInUse: () => log.status() !== undefined,
+    isCounted(member) {
+      const status = log.status();
+      return status?.state === 'serving' && status.voters.includes(member);
+    },
+    unconfirmedBy: () => log.status()?.unconfirmedBy ?? [],
+    waiting: () => waitingForNames(parts),
+    handOver: (proceed) => log.leave(proceed),
+    isHandingOver: () => log.isHandingOver,
+    cancelHandOver: () => log.cancelLeave(),
+  };
 }

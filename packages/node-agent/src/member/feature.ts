@@ -25,11 +25,17 @@ import type { Agent } from '../contract/agent.ts';
 import type { Status } from '../contract/status.ts';
 import type { BlockEffect, Task } from './runtime/tasks.ts';
 import type { MemberKind } from './transport/types.ts';
+import type { DurablePoolViews } from './addresses/durablePoolViews.ts';
+import type { Vote } from './vote.ts';
 
 /** Something that runs on a member. */
 export interface Feature {
   /** Only one feature of a member has this. */
   readonly blocks?: BlockUser;
+  /** The member's vote in this feature's consensus. Only one feature has this. */
+  readonly vote?: Vote;
+  /** Only the feature that keeps the `durable=only` pools has this. */
+  readonly durablePools?: DurablePoolViews;
   /** The methods that it adds to the agent, or puts in place of those of the features before it. */
   methods?(stopSignal: AbortSignal, earlier: Agent): Partial<Agent>;
 

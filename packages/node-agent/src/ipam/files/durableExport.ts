@@ -13,6 +13,7 @@ import { findPools } from '../names/durableRouting.ts';
 import { formatFile } from './formats/durableFile.ts';
 import { fallbackMark, formatDefinition } from './formats/poolDefinitions.ts';
 import type { Row } from './formats/rows.ts';
+import { ipamOf, sharedNamesOf } from '../state.ts';
 
 /** The options of an export. */
 export const exportOptionSchemas: OptionSchemas<DurableExportOptions> = {
@@ -73,7 +74,7 @@ function withPoolDefinitions(
 }
 
 function discardedRows(parts: Parts, { pools }: DurableExportOptions): Result<readonly Row[]> {
-  const discarded = [...parts.sharedNames.discarded, ...(parts.reports.archived?.names ?? [])];
+  const discarded = [...sharedNamesOf(parts).discarded, ...(ipamOf(parts).archived?.names ?? [])];
   if (pools === undefined) return ok(discarded);
   const poolCheck = findPools(parts, pools);
   return poolCheck.ok ? ok(discarded.filter(({ pool }) => pools.includes(pool))) : poolCheck;

@@ -20,6 +20,7 @@ import { eachInTurns } from '../../support/turns.ts';
 import { whyNotImportable, whyUnavailable } from '../names/adoption.ts';
 import { awaitValueSupport, checkValueSupport } from '../names/valueLevel.ts';
 import { conflictOf, type ImportAddition } from './importPlan.ts';
+import { sharedNamesOf } from '../state.ts';
 
 /** The agent's methods that show what other members do with their blocks. */
 export type ClusterQueries = Pick<
@@ -67,7 +68,7 @@ async function checkCapacity(
 ): Promise<Result<void>> {
   for (const { name } of durablePools(parts)) {
     const total =
-      parts.sharedNames.table.count(name) +
+      sharedNamesOf(parts).table.count(name) +
       additions.filter(({ pool }) => pool.name === name).length;
     if (total > maxNames)
       return refuse(

@@ -11,6 +11,8 @@ import type { Parts } from '../../member/runtime/parts.ts';
 import { durablePools } from '../../member/runtime/poolKinds.ts';
 import type { NumberedRow } from './formats/rows.ts';
 import { type ImportAddition, locateRow } from './importPlan.ts';
+import type { SharedNames } from '../names/nameLog.ts';
+import { ipamOf, sharedNamesOf } from '../state.ts';
 
 export type ImportResult = ReturnType<DurableFileMethods['importDurable']>;
 
@@ -30,7 +32,7 @@ export async function withNameLogRecovery(
   options: DurableImportOptions,
   work: (beforeAdding?: BeforeAdding) => ImportResult,
 ): ImportResult {
-  const { sharedNames } = parts;
+  const sharedNames = sharedNamesOf(parts);
   const { complete, dryRun, signal } = options;
   const durableOnlyPools = durablePools(parts);
   // Allocation resumes in all of these pools at once, so an import into some of them is not enough.
@@ -46,18 +48,18 @@ export async function withNameLogRecovery(
     return work();
   const nameLogResult = await sharedNames.call({ type: dryRun ? 'read' : 'recover' }, { signal });
   if (!nameLogResult.ok) return nameLogResult;
-  if (complete) await untilReplicasHaveSuspended(parts, signal);
+  if (complete) await untilReplicasHaveSuspended(sharedNames, signal);
   // Read this flag before the import. If the name log becomes unverified during the import, it may have lost imported
   // names, and must not resume allocation.
   let isSuspended = sharedNames.status()?.isUnverified;
   const report = await work(async (additions) => {
-    if (isSuspended || !isExport(content, options) || !hasForeignAddress(parts, additions))
+    if (isSuspended || !isExport(content, options) || !hasForeignAddress(sharedNames, additions))
       return ok(undefined);
     isSuspended = true;
     return dryRun ? ok(undefined) : sharedNames.call({ type: 'suspend' }, { signal });
   });
   if (!report.ok) return report;
-  const dismissResult = complete && !dryRun ? parts.reports.archived?.dismiss() : undefined;
+  const dismissResult = complete && !dryRun ? ipamOf(parts).archived?.dismiss() : undefined;
   if (dismissResult?.ok === false) return dismissResult;
   if (!isSuspended) return report;
   if (!complete) return ok({ ...report.value, unverified: true });
@@ -71,7 +73,7 @@ const [maxSuspensionChecks, suspensionCheckMs] = [100, 100];
 
 /** Each restored replica suspends allocation itself. One that did so after the import would undo the confirmation. */
 async function untilReplicasHaveSuspended(
-  { sharedNames }: Parts,
+  sharedNames: SharedNames,
   signal: AbortSignal | undefined,
 ): Promise<void> {
   for (let checks = 0; checks < maxSuspensionChecks; checks++) {
@@ -94,7 +96,7 @@ function isExport({ rows }: ImportContent, { columns }: DurableImportOptions): b
 }
 
 /** True if the table has never had one of these addresses. Their export is then from another history, which may have gone on. */
-function hasForeignAddress({ sharedNames }: Parts, additions: readonly ImportAddition[]): boolean {
+function hasForeignAddress(sharedNames: SharedNames, additions: readonly ImportAddition[]): boolean {
   return additions.some(
     ({ pool, parsed }) =>
       pool.durable && !sharedNames.table.hasEverBound(pool.name, formatAddress(parsed)),

@@ -30,6 +30,7 @@ import {
   type ImportResult,
   withNameLogRecovery,
 } from './importRecovery.ts';
+import { sharedNamesOf } from '../state.ts';
 
 type AgentMethods = DurableMethods & ClusterQueries;
 
@@ -135,11 +136,11 @@ async function readExistingAllocations(
   if (!found.ok) return found;
   const ownAllocations = found.value.allocations;
   if (containerPoolNames.length === pools.length) return ok({ own: ownAllocations, shared: [] });
-  const readResult = await parts.sharedNames.call({ type: 'read' }, { signal });
+  const readResult = await sharedNamesOf(parts).call({ type: 'read' }, { signal });
   if (!readResult.ok) return readResult;
   // Include the pools that the import omits, because a name has one value in all of them.
   const durableOnlyBindings = durablePools(parts).flatMap(({ name }) =>
-    parts.sharedNames.table.list(name),
+    sharedNamesOf(parts).table.list(name),
   );
   return ok({ own: ownAllocations, shared: durableOnlyBindings });
 }

@@ -7,22 +7,24 @@ import type { Task } from '../../member/runtime/tasks.ts';
 import { intervalTask, skipIfRunning } from '../../member/tasks/schedule.ts';
 import { detach } from '../../support/bugs.ts';
 import { type Archive, readArchives, writeArchives } from './archivedNames.ts';
+import { type IpamState, ipamOf } from '../state.ts';
 
 /** The interval between comparisons, in milliseconds. */
 const compareIntervalMs = 2_000;
 
 /** Creates the task. It has no timer unless the state directory has archived names. */
 export function compareArchives(parts: Parts): Task {
-  const { options, sharedNames, reports, events, log } = parts;
+  const { options, events, log } = parts;
+  const ipam = ipamOf(parts);
   let archives: readonly Archive[] = [];
   const compareOnce = skipIfRunning(compare);
   const timer = intervalTask(compareIntervalMs, () => detach(compareOnce()));
 
   async function compare(): Promise<void> {
-    const previousCount = reports.archived?.names.length;
+    const previousCount = ipam.archived?.names.length;
     // A replica that has just joined may still lack names that the cluster has.
-    if (previousCount === undefined && !(await sharedNames.call({ type: 'read' })).ok) return;
-    const archivesOfMissingNames = archives.map((each) => withoutKnownNames(parts, each));
+    if (previousCount === undefined && !(await ipam.sharedNames.call({ type: 'read' })).ok) return;
+    const archivesOfMissingNames = archives.map((each) => withoutKnownNames(ipam, each));
     const count = archivesOfMissingNames.flatMap(({ names }) => names).length;
     if (count === previousCount) return;
     // After a failed write, the next start compares the same names again.
@@ -35,7 +37,7 @@ export function compareArchives(parts: Parts): Task {
   function report(missing: readonly Archive[]): void {
     archives = missing;
     const names = missing.flatMap((each) => each.names);
-    reports.archived = { names, dismiss };
+    ipam.archived = { names, dismiss };
     if (names.length === 0) timer.stop();
     parts.tasks.statusPublisher.publishSoon();
   }
@@ -60,7 +62,7 @@ export function compareArchives(parts: Parts): Task {
 }
 
 /** Drops the names that the cluster has. If its history continues the archive's, it has released the others on purpose. */
-function withoutKnownNames({ sharedNames }: Parts, archive: Archive): Archive {
+function withoutKnownNames({ sharedNames }: IpamState, archive: Archive): Archive {
   if (sharedNames.includesPosition(archive.at)) return { ...archive, names: [] };
   const names = archive.names.filter(
     ({ pool, address, name }) => sharedNames.table.byAddress(pool, address)?.name !== name,

@@ -7,7 +7,7 @@ import { checkRevision } from './sharedUpdate.ts';
 
 /** See `DurableRelease.ifRevision`. */
 export async function releaseAtRevision(
-  parts: Pick<Parts, 'audience' | 'env' | 'shell' | 'sharedNames'>,
+  parts: Pick<Parts, 'audience' | 'env' | 'shell' | 'features'>,
   { pools, name, address, signal }: DurableOnlyQuery,
   ifRevision: number,
 ): Promise<Result<readonly DurableAllocation[]>> {

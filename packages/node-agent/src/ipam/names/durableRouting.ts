@@ -26,8 +26,9 @@ import {
   releaseDurableOnly,
 } from './methods.ts';
 import { updateDurableOnly } from './sharedUpdate.ts';
+import { containerPools } from './containerPools.ts';
 
-type Dependencies = Pick<Parts, 'audience' | 'env' | 'pools' | 'shell' | 'sharedNames'>;
+type Dependencies = Pick<Parts, 'audience' | 'blocks' | 'env' | 'shell' | 'features'>;
 type DurableOutcome = Promise<Result<readonly DurableAllocation[]>>;
 
 const durableQuerySchemas: OptionSchemas<DurableQuery> = {
@@ -170,7 +171,7 @@ function splitByPoolKind(
   if (parsed?.ok === false) return refuse('bad-request', parsed.error.message);
   const pools = query.pools
     ? findPools(parts, query.pools)
-    : ok([...durablePools(parts), ...parts.pools]);
+    : ok([...durablePools(parts), ...containerPools(parts)]);
   if (!pools.ok) return pools;
   const queryForKind = (durable: Pool['durable']): DurableOnlyQuery => ({
     ...query,

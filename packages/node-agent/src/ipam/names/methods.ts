@@ -13,6 +13,7 @@ import {
   maxRequestsPerBatch,
   type NameBinding,
   type NameCommand,
+  type NameTableReader,
 } from '@hedgerow/core/internal/nameLog';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { allocationOf } from '../../containers/allocator/context.ts';
@@ -28,8 +29,9 @@ import { checkFallbackPools } from '../../support/poolChains.ts';
 import { eachInTurns } from '../../support/turns.ts';
 import { defaultWaitMs, type WaitOptions } from './nameLog.ts';
 import { awaitValueSupport, checkValueSupport } from './valueLevel.ts';
+import { sharedNamesOf } from '../state.ts';
 
-type Dependencies = Pick<Parts, 'audience' | 'env' | 'sharedNames'>;
+type Dependencies = Pick<Parts, 'audience' | 'env' | 'features'>;
 type DurableOutcome = Promise<Result<readonly DurableAllocation[]>>;
 
 /** A validated query: it names only `durable=only` pools, and its address is in canonical form. */
@@ -181,7 +183,7 @@ export async function submitCommand(
   command: NameCommand,
   waitOptions: WaitOptions,
 ): DurableOutcome {
-  const outcome = await parts.sharedNames.call(command, waitOptions);
+  const outcome = await sharedNamesOf(parts).call(command, waitOptions);
   if (outcome.ok) return ok(outcome.value.map((binding) => allocationFor(parts, binding)));
   const { code, message } = outcome.error;
   return refuse(publicRefusalCodes[code] ?? code, message);
@@ -195,12 +197,13 @@ export async function findDurableOnly(
   const { pools, allowStale, signal } = query;
   if (pools.length === 0) return ok({ allocations: [], stale: false });
   const waitMs = allowStale ? staleAfterMs : undefined;
-  const readResult = await parts.sharedNames.call({ type: 'read' }, { signal, waitMs });
+  const readResult = await sharedNamesOf(parts).call({ type: 'read' }, { signal, waitMs });
   if (!readResult.ok && !(allowStale && ['not-ready', 'storage'].includes(readResult.error.code)))
     return readResult;
   const stale = !readResult.ok;
   // Select from all pools before yielding, so that the answer shows one moment.
-  const bindingsPerPool = pools.map((pool) => matchingBindings(parts, pool, query));
+  const { table } = sharedNamesOf(parts);
+  const bindingsPerPool = pools.map((pool) => matchingBindings(table, pool, query));
   const allocations: DurableAllocation[] = [];
   for (const bindings of bindingsPerPool)
     await eachInTurns(bindings, (each) =>
@@ -210,7 +213,7 @@ export async function findDurableOnly(
 }
 
 function matchingBindings(
-  { sharedNames: { table } }: Dependencies,
+  table: NameTableReader,
   pool: string,
   { name, address }: DurableQuery,
 ): readonly NameBinding[] {

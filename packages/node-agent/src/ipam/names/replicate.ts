@@ -5,10 +5,12 @@ import type { Parts } from '../../member/runtime/parts.ts';
 import type { Task } from '../../member/runtime/tasks.ts';
 import { eachInTurns } from '../../support/turns.ts';
 import { allocationFor } from './methods.ts';
+import { sharedNamesOf } from '../state.ts';
 
 /** Creates the task that runs this node's replica of the name log. */
 export function replicateNames(parts: Parts): Task {
-  const { sharedNames, events, transport, log } = parts;
+  const { events, transport, log } = parts;
+  const sharedNames = sharedNamesOf(parts);
   const refresh = (): void => sharedNames.refresh();
   let reportQueue = Promise.resolve();
   return {

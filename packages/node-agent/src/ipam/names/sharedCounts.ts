@@ -9,6 +9,7 @@ import type { PoolCounts } from '../../contract/addresses.ts';
 import type { Parts } from '../../member/runtime/parts.ts';
 import { durablePools } from '../../member/runtime/poolKinds.ts';
 import { eachInTurns } from '../../support/turns.ts';
+import { sharedNamesOf } from '../state.ts';
 
 interface UnallocatedCounts {
   /** The addresses that new names can get automatically. */
@@ -58,11 +59,11 @@ export async function countUnallocated(
 
 /** The counts of each whole `durable=only` pool, according to this replica. */
 export function durableOnlyPoolCounts(
-  parts: Pick<Parts, 'env' | 'sharedNames'>,
+  parts: Pick<Parts, 'env' | 'features'>,
 ): Promise<PoolCounts[]> {
   return Promise.all(
     durablePools(parts).map(async (pool) => {
-      const bindings = parts.sharedNames.table.list(pool.name);
+      const bindings = sharedNamesOf(parts).table.list(pool.name);
       const tally = await countUnallocated(pool, bindings);
       return {
         pool: pool.name,

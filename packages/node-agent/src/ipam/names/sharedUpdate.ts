@@ -30,7 +30,7 @@ const updateOptionSchemas: OptionSchemas<DurableUpdate> = {
 
 /** See `Agent.updateDurable`. */
 export async function updateDurableOnly(
-  parts: Pick<Parts, 'env' | 'audience' | 'shell' | 'sharedNames'>,
+  parts: Pick<Parts, 'env' | 'audience' | 'shell' | 'features'>,
   update: DurableUpdate,
 ): Promise<Result<readonly DurableAllocation[]>> {
   const updateCheck = checkUpdate(update);

@@ -18,9 +18,24 @@ import { namedMember } from '../../member/status/peers.ts';
 import { matchesName } from '../../support/addresses.ts';
 import { eachInTurns } from '../../support/turns.ts';
 import { findDurableOnly } from './methods.ts';
-import { countUnallocated } from './sharedCounts.ts';
+import { countUnallocated, durableOnlyPoolCounts } from './sharedCounts.ts';
+import { sharedNamesOf } from '../state.ts';
+import type { DurablePoolViews } from '../../member/addresses/durablePoolViews.ts';
 
-type Dependencies = Pick<Parts, 'audience' | 'env' | 'sharedNames'>;
+type Dependencies = Pick<Parts, 'audience' | 'env' | 'features'>;
+
+/** What the member's reports read from the name log. */
+export function nameLogViews(parts: Dependencies): DurablePoolViews {
+  return {
+    nameCount: (pool) => sharedNamesOf(parts).table.count(pool),
+    nameAt: (pool, address) => sharedNamesOf(parts).table.byAddress(pool, address)?.name,
+    show: (pool, address) => showDurableOnlyAddress(parts, pool, address),
+    showConfirmed: (pool, address) => showConfirmedAddress(parts, pool, address),
+    page: (text) => durableOnlyNamesPage(parts, text),
+    counts: () => durableOnlyPoolCounts(parts),
+    totals: (pool) => durableOnlyTotals(parts, pool),
+  };
+}
 
 /** Returns the entry that marks a report as stale, because no quorum of the name log has confirmed it. */
 function noQuorumMarker({ env }: Dependencies): MissingMember {
@@ -28,15 +43,15 @@ function noQuorumMarker({ env }: Dependencies): MissingMember {
 }
 
 /** Describes an address from this node's replica of the name log, without asking a quorum. */
-export function showDurableOnlyAddress(
-  { sharedNames }: Dependencies,
+function showDurableOnlyAddress(
+  parts: Dependencies,
   pool: Pool,
   address: Address,
 ): AddressDetail {
   const [selectionPool, text] = [bookPool(pool), formatAddress(address)];
   const block = blockOf(selectionPool, address);
   const reason = reservedReason(selectionPool, block, address);
-  const binding = sharedNames.table.byAddress(pool.name, text);
+  const binding = sharedNamesOf(parts).table.byAddress(pool.name, text);
   return {
     address: text,
     pool: pool.name,
@@ -49,7 +64,7 @@ export function showDurableOnlyAddress(
 }
 
 /** Like `showDurableOnlyAddress`, after a read from a quorum. */
-export async function showConfirmedAddress(
+async function showConfirmedAddress(
   parts: Dependencies,
   pool: Pool,
   address: Address,
@@ -70,7 +85,7 @@ export async function showConfirmedAddress(
  * Lists the allocations of `durable=only` pools that match the name filter `text`. Every member stores them all, so the
  * page lists each one once, under this node.
  */
-export async function durableOnlyNamesPage(
+async function durableOnlyNamesPage(
   parts: Dependencies,
   text: string,
 ): Promise<Result<AddressPage>> {
@@ -87,9 +102,9 @@ export async function durableOnlyNamesPage(
 }
 
 /** The totals of a pool according to this replica. */
-export async function durableOnlyTotals(parts: Dependencies, pool: Pool): Promise<PoolTotals> {
+async function durableOnlyTotals(parts: Dependencies, pool: Pool): Promise<PoolTotals> {
   const selectionPool = bookPool(pool);
-  const bindings = parts.sharedNames.table.list(pool.name);
+  const bindings = sharedNamesOf(parts).table.list(pool.name);
   const tally = await countUnallocated(pool, bindings);
   const free = tally.free + tally.static;
   const size = sizeOf(selectionPool.prefix);
@@ -104,6 +119,6 @@ export async function durableOnlyTotals(parts: Dependencies, pool: Pool): Promis
     free: `${free}`,
     neverAllocatable: `${size - free - tally.withheld - BigInt(bindings.length)}`,
     unknown: '0',
-    missing: parts.sharedNames.status()?.state === 'serving' ? [] : [noQuorumMarker(parts)],
+    missing: sharedNamesOf(parts).status()?.state === 'serving' ? [] : [noQuorumMarker(parts)],
   };
 }

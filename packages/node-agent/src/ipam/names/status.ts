@@ -6,18 +6,20 @@ import type { Status } from '../../contract/status.ts';
 import type { Parts } from '../../member/runtime/parts.ts';
 import { durablePools } from '../../member/runtime/poolKinds.ts';
 import { isAllocatingState } from '../../member/status/allocating.ts';
+import { type IpamState, sharedNamesOf } from '../state.ts';
+import { containerPools } from './containerPools.ts';
 
-type Dependencies = Pick<Parts, 'env' | 'pools' | 'sharedNames' | 'shell'>;
+type Dependencies = Pick<Parts, 'blocks' | 'env' | 'features' | 'shell'>;
 
 /** Returns the node's state for `status`, from the reducer's phase and the condition of the name log. */
 export function stateWithNameLog(
   parts: Dependencies,
   phase: Status['state'],
 ): Pick<Status, 'state' | 'sharedNames'> {
-  const status = parts.sharedNames.status();
+  const status = sharedNamesOf(parts).status();
   if (status === undefined) return { state: phase };
   const { state, leader, voters, hasJoined } = status;
-  const { table, isHandingOver } = parts.sharedNames;
+  const { table, isHandingOver } = sharedNamesOf(parts);
   const pools = durablePools(parts).map(({ name, prefix }) => ({
     name,
     prefix,
@@ -25,7 +27,7 @@ export function stateWithNameLog(
   }));
   const sharedNames = { state, ...(leader && { leader }), voters, pools };
   // Let the name log affect the node's state only if the node serves no containers, which do not depend on that log.
-  if (parts.pools.length > 0) return { state: phase, sharedNames };
+  if (containerPools(parts).length > 0) return { state: phase, sharedNames };
   const nodePhase = phase === 'joining' && servesWithoutGuardians(parts, status) ? 'ready' : phase;
   if (!isAllocatingState(nodePhase)) return { state: nodePhase, sharedNames };
   if (isHandingOver) return { state: 'leaving', sharedNames };
@@ -39,7 +41,9 @@ function servesWithoutGuardians({ shell }: Dependencies, log: NameLogStatus): bo
 }
 
 /** Returns the reasons why this replica of the name log does not serve all calls, or delays a `leave`. */
-export function waitingForNames({ sharedNames, shell }: Dependencies): readonly Waiting[] {
+export function waitingForNames(parts: Dependencies): readonly Waiting[] {
+  const { shell } = parts;
+  const sharedNames = sharedNamesOf(parts);
   const status = sharedNames.status();
   // Report nothing on a quarantined or departed node. It takes no part in the name log, so advice to start other
   // members would not help.
@@ -55,15 +59,12 @@ export function waitingForNames({ sharedNames, shell }: Dependencies): readonly 
 }
 
 /** Returns the alarms of this node's replica of the name log. */
-export function alarmsForNames({
-  sharedNames,
-  reports,
-}: Pick<Parts, 'sharedNames' | 'reports'>): readonly Alarm[] {
+export function alarmsForNames({ sharedNames, archived }: IpamState): readonly Alarm[] {
   const { rivals = [], discarded, invalidEntry } = sharedNames.status() ?? {};
   const all: Alarm[] = [];
   if (rivals.length > 0) all.push(alarm('names-forked', 'unsettled', { members: rivals }));
   if (discarded !== undefined) all.push(alarm('names-forked', 'discarded', { count: discarded }));
-  const count = reports.archived?.names.length;
+  const count = archived?.names.length;
   if (count) all.push(alarm('names-forked', 'archived', { count }));
   if (invalidEntry) all.push(alarm('names-invalid', 'refused', invalidEntry));
   return all;

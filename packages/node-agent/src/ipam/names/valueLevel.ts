@@ -5,8 +5,9 @@ import { nameValueLevel } from '@hedgerow/core/internal/membership';
 import { checkFeatureLevel } from '../../member/admission/levels.ts';
 import type { Parts } from '../../member/runtime/parts.ts';
 import type { WaitOptions } from './nameLog.ts';
+import { sharedNamesOf } from '../state.ts';
 
-type Dependencies = Pick<Parts, 'audience' | 'env' | 'shell' | 'sharedNames'>;
+type Dependencies = Pick<Parts, 'audience' | 'env' | 'shell' | 'features'>;
 
 /** How long a call waits for a member that has just joined or restarted to announce its feature level. */
 const announcementTimeoutMs = 5_000;
@@ -14,7 +15,7 @@ const pollMs = 50;
 
 /** Refuses while a member may be unable to read values. Codes: `too-old`, `version-unknown`. */
 export function checkValueSupport(parts: Dependencies): Result<void> {
-  if (parts.sharedNames.table.revision > 0) return ok(undefined);
+  if (sharedNamesOf(parts).table.revision > 0) return ok(undefined);
   return checkFeatureLevel(
     parts,
     nameValueLevel,

@@ -33,7 +33,7 @@ export type QueryParts = Pick<
   | 'ranges'
   | 'options'
   | 'pools'
-  | 'sharedNames'
+  | 'features'
   | 'shell'
   | 'transport'
 >;

@@ -45,13 +45,13 @@ import type {
   BlockAddress,
   BlockReport,
 } from '../../contract/addresses.ts';
-import { showDurableOnlyAddress } from '../../ipam/names/sharedViews.ts';
 import { holderOf, rangeAddresses, rangeDetail } from '../../ranges/views.ts';
 import { validAddresses } from '../../support/addresses.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools, blockPools } from '../runtime/poolKinds.ts';
 import { type PoolSources, unavailableOnNode } from './localPools.ts';
 import { causesAt, type UnavailablePrefix } from './unavailable.ts';
+import { durablePoolViews } from './durablePoolViews.ts';
 
 /** The parts of the agent that the reports on an address or a block read. */
 export type ViewSources = PoolSources & Pick<Parts, 'host' | 'ranges'>;
@@ -63,7 +63,7 @@ interface LocatedAddress {
 
 /** Everything this node knows about an address. Refusals: `address`. */
 export function showAddress(
-  parts: ViewSources & Pick<Parts, 'audience' | 'sharedNames'>,
+  parts: ViewSources & Pick<Parts, 'audience' | 'features'>,
   text: string,
 ): Result<AddressDetail> {
   const located = locateAddress(parts, text);
@@ -71,7 +71,7 @@ export function showAddress(
   const { address, pool } = located.value;
   const formatted = formatAddress(address);
   if (pool === undefined) return ok({ address: formatted });
-  if (pool.durable) return ok(showDurableOnlyAddress(parts, pool, address));
+  if (pool.durable) return ok(durablePoolViews(parts).show(pool, address));
   const place = addressLocation(pool, address);
   const {
     state,

@@ -10,7 +10,6 @@ import type {
   ClusterViewMethods,
   MissingMember,
 } from '../../contract/clusterView.ts';
-import { durableOnlyNamesPage, showConfirmedAddress } from '../../ipam/names/sharedViews.ts';
 import { withPrefixLength } from '../../support/addresses.ts';
 import { checkStrictOptions, optional, required } from '../../support/options.ts';
 import { eachInTurns } from '../../support/turns.ts';
@@ -23,6 +22,7 @@ import { decode, maxPages, type QueryParts, queryMember } from './addressQueries
 import { locateAddress, showAddress } from './addressViews.ts';
 import { findLiveAddresses } from './liveAddresses.ts';
 import { createTotalsPoller } from './poolTotals.ts';
+import { durablePoolViews } from './durablePoolViews.ts';
 
 const membersPerPage = 16;
 
@@ -72,7 +72,7 @@ export function clusterViewMethods(
 async function showOnOwner(parts: QueryParts, text: string): Promise<Result<ClusterAddressDetail>> {
   const located = locateAddress(parts, text);
   if (located.ok && located.value.pool?.durable)
-    return showConfirmedAddress(parts, located.value.pool, located.value.address);
+    return durablePoolViews(parts).showConfirmed(located.value.pool, located.value.address);
   const localResult = showAddress(parts, text);
   if (!localResult.ok) return localResult;
   const { restLeftMs: _, ...localDetail } = localResult.value;
@@ -91,14 +91,14 @@ async function showOnOwner(parts: QueryParts, text: string): Promise<Result<Clus
 
 /** The page of a cluster whose pools are all `durable=only`. This node has every name, so a silent member is not missing. */
 async function durableOnlyPage(parts: QueryParts, name: string): Promise<Result<AddressPage>> {
-  if (name !== '') return durableOnlyNamesPage(parts, name);
+  if (name !== '') return durablePoolViews(parts).page(name);
   const queries = knownMembers(parts).map(async (member) => {
     const reply = await queryMember(parts, member, { type: 'list', name });
     if (typeof reply === 'string' || reply.unreachable === undefined) return [];
     return [{ member, unreachable: reply.unreachable }];
   });
   const [page, reports] = await Promise.all([
-    durableOnlyNamesPage(parts, name),
+    durablePoolViews(parts).page(name),
     Promise.all(queries),
   ]);
   return page.ok ? ok({ ...page.value, reachability: reports.flat() }) : page;
@@ -109,7 +109,7 @@ async function listPage(
   name = '',
   cursor?: string,
 ): Promise<Result<AddressPage>> {
-  if (cursor === durableOnlyCursor) return durableOnlyNamesPage(parts, name);
+  if (cursor === durableOnlyCursor) return durablePoolViews(parts).page(name);
   if (!cursor && rangePools(parts).length === 0) return durableOnlyPage(parts, name);
   const pageStart = cursor
     ? decode(cursorSchema, Buffer.from(cursor, 'base64url'))

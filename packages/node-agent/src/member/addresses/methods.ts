@@ -1,11 +1,11 @@
 /** The operations that report on this node's addresses. */
 import type { AddressMethods } from '../../contract/addresses.ts';
-import { durableOnlyPoolCounts } from '../../ipam/names/sharedCounts.ts';
 import { required } from '../../support/options.ts';
 import { runInTurns } from '../../support/turns.ts';
 import type { MethodContext } from '../operations/guard.ts';
 import { listLocalAddresses, showAddress, showBlock } from './addressViews.ts';
 import { poolCounts } from './localTotals.ts';
+import { durablePoolViews } from './durablePoolViews.ts';
 
 /** The methods for addresses that every member has. */
 export type AddressReportMethods = Pick<
@@ -19,7 +19,7 @@ export function addressReportMethods({ parts, guard }: MethodContext): AddressRe
     listAddresses: () => listLocalAddresses(parts),
     poolCounts: async () => [
       ...(await runInTurns(poolCounts(parts))),
-      ...(await durableOnlyPoolCounts(parts)),
+      ...(await durablePoolViews(parts).counts()),
     ],
     showAddress: guard(showAddress, { address: required.string }),
     showBlock: guard(showBlock, { block: required.string }),

@@ -5,13 +5,13 @@ import { bookPool, countAllocatable } from '@hedgerow/core/internal/book';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { MissingMember, PoolTotals } from '../../contract/clusterView.ts';
-import { durableOnlyTotals } from '../../ipam/names/sharedViews.ts';
 import { runInTurns, type Steps } from '../../support/turns.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools, blockPools } from '../runtime/poolKinds.ts';
 import { namedMember } from '../status/peers.ts';
 import { queryMember, type RepliesByQuery } from './addressQueries.ts';
 import { addressStates, zeroCounts } from './localTotals.ts';
+import { durablePoolViews } from './durablePoolViews.ts';
 
 type ReplyCache = Map<
   MemberId,
@@ -51,7 +51,7 @@ export function createTotalsPoller(parts: Parts): () => Promise<readonly PoolTot
     return Promise.all(
       allPools(parts).map((pool) =>
         pool.durable
-          ? durableOnlyTotals(parts, pool)
+          ? durablePoolViews(parts).totals(pool)
           : runInTurns(sumPoolTotals(parts, pool, replies)),
       ),
     );

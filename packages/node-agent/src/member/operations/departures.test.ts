@@ -74,7 +74,6 @@ function node(gone: readonly string[] = []) {
     features: [],
     blocks: noBlockUser,
     departures: { forgets: new Map(), leaveState: 'no' },
-    sharedNames: { status: () => undefined, leave: (proceed?: () => void) => proceed?.() },
     tasks: { kernel: { check: async () => undefined } },
     log: { info: () => {} },
     register,

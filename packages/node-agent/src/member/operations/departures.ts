@@ -46,6 +46,8 @@ import { type StatusSources, statusOf, withMemberNames } from '../status/reports
 import { answeringMembers } from '../status/waiting.ts';
 import { findMember } from './findMember.ts';
 import { type MethodContext, parseFlags } from './guard.ts';
+import { voteOf } from '../vote.ts';
+import { durablePoolViews } from '../addresses/durablePoolViews.ts';
 
 /** The parts that `forget` and `leave` use. */
 export type DepartureDeps = StatusSources &
@@ -208,7 +210,7 @@ function forgetReport(parts: DepartureDeps, member: MemberId): ForgetReport {
   const durableCount = knownDurableCount(shell.state, env, member);
   const pins = env.replica.pins.inForce().find((each) => each.member === member);
   const outcome =
-    finalEvent?.outcome === 'done' && isVoterRemovalPending(parts, member)
+    finalEvent?.outcome === 'done' && voteOf(parts).isCounted(member)
       ? 'running'
       : finalEvent?.outcome;
   const message = forgetMessage(parts, finalEvent, waitingEntry);
@@ -243,12 +245,6 @@ function forgetMessage(
 ): string | undefined {
   if (end === undefined) return waiting && audience.explain('waiting', waiting).message;
   return audience.forgetRefusal(end.cause ?? '', end.member) ?? end.message;
-}
-
-/** True while the name log is still removing a forgotten member from its voters. */
-function isVoterRemovalPending({ sharedNames }: DepartureDeps, member: MemberId): boolean {
-  const status = sharedNames.status();
-  return status?.state === 'serving' && status.voters.includes(member);
 }
 
 /** For a revoked member: how long ago it last tried to connect to this node. */
@@ -290,7 +286,7 @@ export function leave(parts: DepartureDeps, options: LeaveOptions = {}): Result<
     );
   if (departures.leaveState === 'no') {
     const noteResult = state.store.putNotes({
-      [leavingNoteName]: parts.sharedNames.status() ? stillVotingValue : 'yes',
+      [leavingNoteName]: voteOf(parts).isInUse() ? stillVotingValue : 'yes',
     });
     if (!noteResult.ok) return noteResult;
     departures.leaveState = 'leaving';
@@ -308,7 +304,7 @@ function remainingCount({ bound, pending }: DurableBindings): number {
 
 function sharedNameCount(parts: DepartureDeps): number {
   return durablePools(parts).reduce(
-    (sum, { name }) => sum + parts.sharedNames.table.count(name),
+    (sum, { name }) => sum + durablePoolViews(parts).nameCount(name),
     0,
   );
 }
@@ -337,15 +333,16 @@ function quarantineMessage(parts: DepartureDeps): string {
 
 /** Hands over this node's vote on the names of `durable=only` pools, and then its space. */
 function handOverVoteAndSpace(parts: DepartureDeps): void {
-  const { sharedNames, state, shell, events } = parts;
-  sharedNames.leave(() => {
+  const { state, shell, events } = parts;
+  const vote = voteOf(parts);
+  vote.handOver(() => {
     // If this write fails, the next start only checks again that this node is no longer a voter.
     state.store.putNotes({ [leavingNoteName]: 'yes' });
     shell.dispatch({ type: 'leave' });
   });
   const onMembersChanged = (): void => {
     cancelLeaveIfLastMember(parts);
-    if (!sharedNames.isHandingOver) events.off('members', onMembersChanged);
+    if (!vote.isHandingOver()) events.off('members', onMembersChanged);
   };
   events.on('members', onMembersChanged);
   onMembersChanged();
@@ -356,11 +353,12 @@ function handOverVoteAndSpace(parts: DepartureDeps): void {
  * voter, so the node has handed over nothing.
  */
 function cancelLeaveIfLastMember(parts: DepartureDeps): void {
-  const { sharedNames, state, departures, log } = parts;
-  if (!sharedNames.isHandingOver || !isAlone(parts)) return;
+  const { state, departures, log } = parts;
+  const vote = voteOf(parts);
+  if (!vote.isHandingOver() || !isAlone(parts)) return;
   // If this write fails, the next start cancels the leave again.
   state.store.putNotes({ [leavingNoteName]: undefined });
-  sharedNames.cancelLeave();
+  vote.cancelHandOver();
   departures.leaveState = 'no';
   log.warn({}, 'this host does not leave, because it has become the last host');
 }
@@ -374,7 +372,7 @@ export function resumeLeave(parts: DepartureDeps): boolean {
   departures.leaveState = 'leaving';
   const isVoting = noteResult.value === stillVotingValue;
   if (isVoting) handOverVoteAndSpace(parts);
-  else parts.sharedNames.leave();
+  else voteOf(parts).handOver();
   return !isVoting;
 }
 

@@ -2,7 +2,6 @@
 
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Agent } from '../../contract/agent.ts';
-import { nameMethods } from '../../ipam/methods.ts';
 import { migrationMethods } from '../../migration/methods.ts';
 import { checkStrictOptions, optional } from '../../support/options.ts';
 import { clusterViewMethods } from '../addresses/clusterView.ts';
@@ -44,7 +43,6 @@ export function agentHandle(
     ...statusMethods(context),
     ...addressReportMethods(context),
     ...clusterView,
-    ...nameMethods(context, clusterView),
     ...tokenMethods(context),
     ...reconnectMethods(context, parts.tasks),
     ...memberMethods(context),

@@ -70,6 +70,7 @@ import {
   needsLargeRangesLevel,
 } from './largeRangesLevel.ts';
 import { checkAuthority } from './members.ts';
+import { durablePoolViews } from '../addresses/durablePoolViews.ts';
 
 type Dependencies = Pick<
   Parts,
@@ -129,7 +130,7 @@ function refuseSameProperties(pool: Pool, isEnabled: boolean): Result<PoolPlan> 
 
 /** See `Agent.planPool`. */
 export function planPoolChange(
-  parts: Dependencies & Pick<Parts, 'sharedNames'>,
+  parts: Dependencies & Pick<Parts, 'features'>,
   name: string,
   changes: readonly string[],
   writer: MemberId,
@@ -185,16 +186,16 @@ export function planPoolChange(
 
 /** Refuses to move the gateway of a `durable=only` pool to an address that a name holds, as far as this node knows. */
 function checkGateway(
-  { sharedNames }: Pick<Parts, 'sharedNames'>,
+  parts: Pick<Parts, 'features'>,
   before: PoolReport,
   { name, durable, gateway = 'none' }: PoolReport,
 ): Result<void> {
   const isGatewayChanged = durable && gateway !== 'none' && gateway !== before.gateway;
-  const holder = isGatewayChanged ? sharedNames.table.byAddress(name, gateway) : undefined;
+  const holder = isGatewayChanged ? durablePoolViews(parts).nameAt(name, gateway) : undefined;
   if (holder === undefined) return ok(undefined);
   return refuseNoChange(
     'taken',
-    `${gateway} cannot become the gateway of pool ${name}, because "${escapeInvisible(holder.name)}" holds it. Release that name, or choose another address.`,
+    `${gateway} cannot become the gateway of pool ${name}, because "${escapeInvisible(holder)}" holds it. Release that name, or choose another address.`,
   );
 }
 

@@ -47,7 +47,6 @@ export async function assembleParts(
     ...node,
     ...accessControl,
     transport,
-    sharedNames: undefined as never,
     pollMembers: createMemberPoll(transport, env.replica),
     ...openJournal(log),
     startedMs: performance.now(),

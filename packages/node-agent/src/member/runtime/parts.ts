@@ -11,7 +11,6 @@ import type { Versioned } from '@hedgerow/core/internal/register';
 import type { AgentEvents, AgentOptions } from '../../contract/agent.ts';
 import type { LeaveReport } from '../../contract/departures.ts';
 import type { Log } from '../../contract/log.ts';
-import type { SharedNames } from '../../ipam/names/nameLog.ts';
 import type { OwnRanges } from '../../ranges/ownRanges.ts';
 import type { GuestTracker } from '../admission/access.ts';
 import type { MemberPoll, PreSharedKeys } from '../admission/preSharedKeys.ts';
@@ -85,7 +84,6 @@ export interface Parts extends StoredNode {
   readonly departures: Departures;
   readonly tasks: Tasks;
   readonly reports: TaskReports;
-  sharedNames: SharedNames;
   /** The safety checks that could not run, by name. */
   readonly failedChecks: Map<string, Waiting>;
 }

@@ -1,6 +1,5 @@
 /** What background tasks contribute to the status. Each field has one task that writes it. */
 
-import type { Result } from '@hedgerow/core';
 import type { Alarm, Waiting } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import {
@@ -8,7 +7,6 @@ import {
   type WaitingArguments,
   waiting,
 } from '@hedgerow/core/internal/diagnostics';
-import type { NameBinding } from '@hedgerow/core/internal/nameLog';
 import type { Log } from '../../contract/log.ts';
 import type { PeerStatus } from '../../contract/status.ts';
 
@@ -25,8 +23,6 @@ export interface TaskReports {
   registerWrites: number;
   /** Returns the live members that the latest token or the roster names, and that this node does not know. */
   unknownMembers?: () => readonly MemberId[];
-  /** The names that this replica had as a former member, and that the cluster lacks. `dismiss` deletes them. */
-  archived?: { readonly names: readonly NameBinding[]; dismiss(): Result<void> };
   /** The warnings that explain why some containers have no DNS name. */
   dnsWarnings?: readonly Condition[];
   /** Why this node cannot see whether the addresses that a migration holds are still in use. */

@@ -69,7 +69,7 @@ function node(
       disconnect: async (member: string) => cutOff.push(member),
     },
     pools: [{ name: 'default' }],
-    sharedNames: { leave: () => {} },
+    features: [],
     durable: { load: () => ({ ok: true }) },
     blocks: {},
   } as unknown as Parts;

@@ -10,6 +10,7 @@ import type { Parts } from '../runtime/parts.ts';
 import { emptyReports } from '../runtime/taskReports.ts';
 import { decodeSummary, encodeOwnSummary } from './nodeSummary.ts';
 import { statusOf, withMemberNames } from './reports.ts';
+import { alarmsForNames } from '../../ipam/names/status.ts';
 
 const pools: readonly Pool[] = [
   { name: 'default', prefix: '10.0.0.0/16', blockLength: 26, subnet: 'pool' },
@@ -67,7 +68,6 @@ function node({
     shell: { state: { ...state, peers, quarantined } },
     state: { store: { identity: { network: 'sha256:00' } } },
     transport: { dials: () => [] },
-    sharedNames: { status: () => undefined },
     routeMode: {},
     runDirectory: { hasExpired: () => false, problems: () => [] },
     routeProblems: () => [],
@@ -91,10 +91,8 @@ describe('the status of a node', () => {
   it('raises an alarm for an entry that the name log refused', () => {
     const parts = node();
     const invalidEntry = { member: 'Kb', detail: 'entry 4 follows entry 2' };
-    Object.assign(parts.env.replica, { pools: { current: new Map() } });
-    Object.assign(parts.sharedNames, {
-      status: () => ({ state: 'serving', voters: [], invalidEntry }),
-    });
+    const sharedNames = { status: () => ({ state: 'serving', voters: [], invalidEntry }) };
+    parts.features.push({ alarms: () => alarmsForNames({ sharedNames } as never) });
     expect(statusOfHost(parts).alarms).toMatchObject([
       {
         code: 'names-invalid',

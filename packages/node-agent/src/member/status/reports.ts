@@ -28,7 +28,6 @@ import type {
   Status,
   StatusAdvice,
 } from '../../contract/status.ts';
-import { alarmsForNames, stateWithNameLog, waitingForNames } from '../../ipam/names/status.ts';
 import { migrationsInForce } from '../../migration/status.ts';
 import { forwardingProblems } from '../../network/forwarding.ts';
 import type { RouteProblem } from '../../network/index.ts';
@@ -47,6 +46,7 @@ import { poolStatus } from './poolStatus.ts';
 import { commandLineName, removalAdvice } from './recovery.ts';
 import { emptyIfClone, markAsConnecting, summarizeSimilar, waitingForDials } from './waiting.ts';
 import { outsideZoneField } from './zones.ts';
+import { voteOf } from '../vote.ts';
 
 /** The parts that the status is read from. */
 export type StatusSources = Pick<
@@ -63,7 +63,6 @@ export type StatusSources = Pick<
   | 'options'
   | 'pools'
   | 'reports'
-  | 'sharedNames'
   | 'shell'
   | 'startedMs'
   | 'state'
@@ -80,7 +79,6 @@ function collectAlarms(
     ...alarmsOf(parts.shell.state),
     ...(parts.reports.failedVotes ?? []),
     ...otherClusterAlarms(dials),
-    ...alarmsForNames(parts),
     ...parts.features.flatMap((feature) => feature.alarms?.() ?? []),
   ].map(({ member, countsLive, ...each }) => withAdvice(parts, 'alarm', each));
 }
@@ -97,7 +95,7 @@ export function statusOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>
     ...waitingOf(node, env).map((each) =>
       markAsConnecting(dials, withAllocationState(parts, each)),
     ),
-    ...waitingForNames(parts),
+    ...voteOf(parts).waiting(),
     ...waitingForHoldDowns(node),
     ...waitingForDials(dials, isLastMember(parts)),
     ...(host ? waitingForMachine(host) : waitingForRunDirectory(parts)),
@@ -115,7 +113,7 @@ export function statusOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>
     listen: listenAddresses(parts.options),
     routes: parts.options.routes ?? 'none',
     ...(host?.tunnel && { tunnel: host.tunnel.status() }),
-    ...stateWithNameLog(parts, phaseOf(node, others + 1)),
+    state: phaseOf(node, others + 1),
     pools: blockPools(parts).map((pool) => ({
       ...poolStatus(parts, pool),
       ...outsideZoneField(parts, pool),

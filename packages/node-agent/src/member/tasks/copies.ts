@@ -20,6 +20,7 @@ import type { Tasks } from '../runtime/tasks.ts';
 import { withMemberNames } from '../status/reports.ts';
 import { renewMarker, storeClones, storeRecoveryFlags } from '../store/index.ts';
 import { intervalTask } from './schedule.ts';
+import { voteOf } from '../vote.ts';
 
 /** The interval at which the task checks an unconfirmed copy, and retries failed writes. */
 const retryMs = 250;
@@ -87,13 +88,13 @@ class CloneAndCopyWatcher {
 
   /** Returns true if the peers have confirmed the copy. Otherwise it reports whom a booted node still waits for. */
   #checkPeers(): boolean {
-    const { shell, env, reports, sharedNames } = this.#parts;
+    const { shell, env, reports } = this.#parts;
     const { state } = shell;
     const awaitedMembers = new Set([
       ...membersAwaitedToConfirmCopy({ state, env }),
-      ...(sharedNames.status()?.unconfirmedBy ?? []),
+      ...voteOf(this.#parts).unconfirmedBy(),
     ]);
-    // The name log lists this node itself until it has stored the confirmation.
+    // The vote lists this node itself until it has stored the confirmation.
     const others = [...awaitedMembers].filter((member) => member !== state.member);
     const members = others.map((member) => withMemberNames(this.#parts, member));
     const isWaiting = state.booted && !state.isInDoubt && members.length > 0;

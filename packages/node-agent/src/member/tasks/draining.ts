@@ -8,13 +8,12 @@ const countIntervalMs = 100;
 
 /** Creates the task, which is idle until this node drains. */
 export function createDrainTask(
-  parts: Pick<Parts, 'log' | 'host' | 'sharedNames'>,
+  parts: Pick<Parts, 'log' | 'host'>,
 ): Tasks['draining'] {
   const timer = intervalTask(countIntervalMs, () => parts.host?.runDirectory.countUsage());
   return {
     changed(isDraining) {
       parts.log.info({}, isDraining ? 'this host drains' : 'this host no longer drains');
-      parts.sharedNames.refresh();
       if (isDraining) timer.start();
       else timer.stop();
     },
