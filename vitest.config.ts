@@ -47,7 +47,7 @@ const KINDS: readonly Kind[] = [
     name: 'mocking',
     patterns: [
       'packages/core/src/replica/published.test.ts',
-      'packages/node-agent/src/containers/tasks/probeHoldDowns.test.ts',
+      'packages/node-agent/src/network/agent/probeRoutes.test.ts',
       'packages/node-agent/src/member/store/upAdvice.test.ts',
       'packages/node-agent/src/member/runtime/shell.test.ts',
     ],

@@ -3,7 +3,7 @@ import { type Mutant, mutant, type UnitTest } from './types.ts';
 
 const offerFile = '../../node-agent/src/member/tasks/optionalLevels.ts';
 const test: UnitTest = [
-  '../../node-agent/src/member/tasks/optionalLevels.test.ts',
+  '../../node-agent/src/network/agent/announcing.test.ts',
   'announces its tunnel key only once all members can read it',
 ];
 

@@ -1,4 +1,4 @@
-/** Adds the parts of a host: its findings, the run directory and the routes. */
+/** Adds the parts of a host: its findings, the run directory and the pool files. */
 
 import { ok, type Result } from '@hedgerow/core';
 import { defaultRunDir } from '@hedgerow/core/internal/claims';
@@ -8,15 +8,16 @@ import type { Log } from '../contract/log.ts';
 import type { Parts } from '../member/runtime/parts.ts';
 import { rangePools } from '../member/runtime/poolKinds.ts';
 import type { Shell } from '../member/runtime/shell.ts';
-import { openRoutes } from '../network/agent/routing.ts';
-import { AgentEnabledForwarding, readMasqueradedPools, routeModeOf } from '../network/index.ts';
 import { reportBug } from '../support/bugs.ts';
 import { openFindings } from './findings.ts';
 import { effectiveCooldownMs } from './locations.ts';
-import type { HostNetwork } from './networks/networks.ts';
-import { areSameNetworks } from './networks/networks.ts';
 import { createPoolFiles, publicationsOf } from './poolFiles.ts';
-import { createRunDirectory, type DurableAddresses, nodeFiles, type RunDirectory } from './rundir/index.ts';
+import {
+  createRunDirectory,
+  type DurableAddresses,
+  nodeFiles,
+  type RunDirectory,
+} from './rundir/index.ts';
 import type { WatchedHost, Watchers } from './watchers.ts';
 
 type HostScanner = Watchers['kernel']['check'];
@@ -28,24 +29,17 @@ export async function assembleHost(
   durable: DurableAddresses,
   createWatchers: (host: WatchedHost) => Watchers,
 ): Promise<Result<WatchedHost>> {
-  const { options, state, log } = base;
-  const masqueraded = options.masqueradeNetwork && readMasqueradedPools(options.masqueradeNetwork);
-  if (masqueraded && !masqueraded.ok) return masqueraded;
+  const { state, log } = base;
   const pools = (): readonly Pool[] => rangePools(base);
   // Inspect the host before plugins can allocate, or a pool on the LAN could allocate this host's own address.
   const findings = await openFindings(state, log, bootId);
   const files = publicationsOf({ ...base, pools: pools(), host: { findings } }).map(
     ({ file }) => file,
   );
-  const ownForwarding = new AgentEnabledForwarding(options.runDir ?? defaultRunDir, bootId);
   const runDirectory = openRunDirectory({ ...base, durable }, bootId, files, (reuse) =>
     watchers.kernel.check(reuse),
   );
   if (!runDirectory.ok) return runDirectory;
-  const { network } = state.store.identity;
-  const onNetworks = (networks: readonly HostNetwork[]): void => {
-    if (!areSameNetworks(networks, findings.localNetwork.networks)) watchers.networks.check();
-  };
   const parts: WatchedHost = {
     ...base,
     get blocks() {
@@ -56,8 +50,6 @@ export async function assembleHost(
     durable,
     findings,
     poolFiles: createPoolFiles(() => parts),
-    routeMode: routeModeOf(options),
-    ...openRoutes({ ...base, bootId, network, ownForwarding, pools, onNetworks }),
     probeExempt: new Map(),
     get host() {
       return parts;

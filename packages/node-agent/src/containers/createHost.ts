@@ -1,13 +1,11 @@
 /** The tasks that inspect or change the machine. Only a host loads this file. */
 
 import type { Result } from '@hedgerow/core';
-import { serveDnsNames } from '../dns/service.ts';
 import type { FeatureTasks } from '../member/feature.ts';
 import type { Parts } from '../member/runtime/parts.ts';
-import { watchHeldAddresses, watchOrphans } from '../migration/watchMigrations.ts';
-import { endRouting } from '../network/agent/routing.ts';
 import { assembleHost } from './assembleHost.ts';
 import { scanAddresses } from './leaks/index.ts';
+import type { DurableAddresses } from './rundir/durable.ts';
 import { logAllocations } from './tasks/logAllocations.ts';
 import { createOwnerHints } from './tasks/ownerHints.ts';
 import { keepPreviousAddresses } from './tasks/previousAddresses.ts';
@@ -18,10 +16,13 @@ import { watchHost } from './tasks/watchHost.ts';
 import { watchKernel } from './tasks/watchKernel.ts';
 import { watchLan } from './tasks/watchLan.ts';
 import type { WatchedHost, Watchers } from './watchers.ts';
-import type { DurableAddresses } from './rundir/durable.ts';
 
 /** Makes a host of a member. */
-export function createHost(member: Parts, bootId: string, durable: DurableAddresses): Promise<Result<WatchedHost>> {
+export function createHost(
+  member: Parts,
+  bootId: string,
+  durable: DurableAddresses,
+): Promise<Result<WatchedHost>> {
   return assembleHost(member, bootId, durable, createWatchers);
 }
 
@@ -34,32 +35,25 @@ function createWatchers(parts: WatchedHost): Watchers {
     lan,
     hints: createOwnerHints(parts),
     names: watchStickyNames(parts),
-    dns: serveDnsNames(parts),
     networks: watchHost(parts, {
       onScan() {
         lan.refresh();
         announcer.check();
       },
       onDuplicates: () => statusPublisher.publishSoon(),
-      endRouting: () => endRouting(parts),
     }),
-    orphans: watchOrphans(parts),
     scanAddresses,
     order: () => hostOrder(parts),
   };
 }
 
 function hostOrder(parts: WatchedHost): Required<FeatureTasks> {
-  const { hints, lan, names, dns, networks, orphans } = parts.watchers;
+  const { hints, lan, names, networks } = parts.watchers;
   return {
     beforeReducer: [logAllocations(parts), keepPreviousAddresses(parts), hints, lan, names],
     afterReducer: [
       { start: names.check },
-      // A library member serves no DNS names, so any in its `runDir` are those of the machine's own agent.
-      parts.library ? {} : dns,
       networks,
-      watchHeldAddresses(parts),
-      orphans,
       probeHoldDowns(parts),
       sweepKilledProbes(parts),
     ],

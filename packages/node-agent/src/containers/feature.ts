@@ -5,19 +5,13 @@
 
 import { ok, type Result } from '@hedgerow/core';
 import type { ClusterEvent } from '@hedgerow/core/internal/cluster';
-import type { MemberId } from '@hedgerow/core/internal/crypto';
-import type { Status } from '../contract/status.ts';
 import type { Condition } from '@hedgerow/core/internal/diagnostics';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Agent } from '../contract/agent.ts';
+import type { Status } from '../contract/status.ts';
 import { nameMethods } from '../ipam/methods.ts';
-import type {
-  Announcing,
-  Feature,
-  FeatureTasks,
-  HealthFacts,
-  RoutesReply,
-} from '../member/feature.ts';
+import type { Announcing, Feature, FeatureTasks, RoutesReply } from '../member/feature.ts';
+import { findFeature } from '../member/feature.ts';
 import { createMethodContext } from '../member/operations/guard.ts';
 import type { Parts } from '../member/runtime/parts.ts';
 import type { FeatureSpec } from '../member/startMember.ts';
@@ -38,7 +32,7 @@ import { runLocation } from './locations.ts';
 import { containerMethods } from './methods.ts';
 import { stopAddTimings } from './rundir/addTimings.ts';
 import { serveLaterPools } from './serveLaterPools.ts';
-import { routedHostHealth, sampledContainers } from './status/health.ts';
+import { sampledContainers } from './status/health.ts';
 import { readinessOf } from './status/readiness.ts';
 import { releaseFormerMemberPins } from './tasks/formerPins.ts';
 import { markRunDir } from './tasks/markRunDir.ts';
@@ -65,6 +59,7 @@ export class Containers implements Feature {
   announcing: Announcing = {};
   readonly #parts: Parts;
   readonly #kinds: KindWatcher;
+  readonly #hostListeners: ((host: WatchedHost) => Promise<void>)[] = [];
   readonly #durableTask: DurableTask;
 
   constructor(parts: Parts) {
@@ -108,6 +103,7 @@ export class Containers implements Feature {
     if (parts.shell.isStopped) return ok(undefined);
     const created = await createHost(parts, bootId.value, this.blocks.durable);
     if (!created.ok) return created;
+    for (const listener of this.#hostListeners) await listener(created.value);
     if (parts.shell.isStopped) return ok(created.value.runDirectory.stop());
     this.host = created.value;
     this.announcing = hostAnnouncing(created.value);
@@ -115,11 +111,14 @@ export class Containers implements Feature {
     return ok(undefined);
   }
 
+  /** Calls `listener` now if the member has a run directory, or else when it gains one. */
+  async whenHost(listener: (host: WatchedHost) => Promise<void>): Promise<void> {
+    if (this.host === undefined) this.#hostListeners.push(listener);
+    else await listener(this.host);
+  }
+
   async prepare(): Promise<void> {
-    const { host } = this;
-    host?.watchers.kernel.start?.();
-    // Open no block before the pools have their blackholes. After a boot, containers would otherwise send clear text.
-    if (host?.tunnel?.key !== undefined) await host?.routes?.settled();
+    this.host?.watchers.kernel.start?.();
   }
 
   tasks(): FeatureTasks {
@@ -140,17 +139,12 @@ export class Containers implements Feature {
     };
   }
 
-  async close(reason: string | undefined): Promise<void> {
+  close(reason: string | undefined): void {
     const { host } = this;
     if (host === undefined) return;
     host.watchers.kernel.stop?.();
     host.runDirectory.stop(reason);
     stopAddTimings(runLocation(host));
-    await host.routes?.stop();
-  }
-
-  async onLeft(): Promise<void> {
-    await this.host?.routes?.remove();
   }
 
   checkJoiner(kind: MemberKind | undefined): Result<void> {
@@ -169,27 +163,9 @@ export class Containers implements Feature {
     ];
   }
 
-  connected(peer: MemberId): void {
-    this.host?.routes?.update();
-    this.host?.tunnel?.connected(peer);
-    this.host?.watchers.dns.connected(peer);
-  }
-
-  disconnected(): void {
-    this.host?.watchers.dns.disconnected();
-  }
-
-  answer(question: Uint8Array, from: MemberId): Uint8Array | undefined {
-    return this.host?.watchers.dns.answer(question, from);
-  }
-
   extendRoutesReply(reply: RoutesReply): RoutesReply {
     if (this.host === undefined) return reply;
     return { ...reply, addresses: [...reply.addresses, ...sampledContainers(this.host)] };
-  }
-
-  async health(): Promise<HealthFacts> {
-    return this.host?.routeMode.writesRoutes ? routedHostHealth(this.host) : {};
   }
 
   onEvent(event: ClusterEvent): void {
@@ -201,12 +177,8 @@ export class Containers implements Feature {
       if (event.records.some(({ body }) => body.owner === host.state.key.member))
         detach(host.watchers.kernel.check(true));
     }
-    if (event.type === 'fences') {
-      host.watchers.orphans.changed();
-      // Inspect the host again, because migrations decide which overlaps with its networks are expected.
-      host.watchers.networks.check();
-    }
-    if (['ownership', 'members', 'pools'].includes(event.type)) host.routes?.update();
+    // Inspect the host again, because migrations decide which overlaps with its networks are expected.
+    if (event.type === 'fences') host.watchers.networks.check();
   }
 
   /** Plugins read in agent.json why no address is free. */
@@ -217,6 +189,10 @@ export class Containers implements Feature {
   onIdle(): void {
     this.#durableTask.check();
     this.host?.watchers.hints.check();
-    this.host?.routes?.onIdle();
   }
+}
+
+/** The member's run directory and its watchers. Undefined while it has none. */
+export function hostOf(parts: Pick<Parts, 'features'>): WatchedHost | undefined {
+  return findFeature(parts, Containers)?.host;
 }

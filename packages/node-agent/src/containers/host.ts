@@ -1,11 +1,10 @@
 /** What a member has while it serves containers. Only `createHost.ts` builds it. */
+
 import type { Address } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Parts } from '../member/runtime/parts.ts';
-import type { Routes, Tunnel } from '../network/agent/types.ts';
-import type { RouteProblem } from '../network/index.ts';
-import type { RouteMode } from '../network/modes/mode.ts';
 import type { FindingsStore } from './findings.ts';
+import type { Routing } from './routing.ts';
 import type { DurableAddresses, RunDirectory } from './rundir/index.ts';
 
 /** A member with a run directory. `WatchedHost` adds the tasks that watch it. */
@@ -22,10 +21,8 @@ export interface Host extends Parts {
    * the machine which answers there is not a container of the forgotten member.
    */
   readonly probeExempt: Map<string, Address>;
-  readonly routeMode: RouteMode;
-  readonly routes: Routes | undefined;
-  readonly tunnel?: Tunnel;
-  readonly routeProblems: () => readonly RouteProblem[];
+  /** The feature that manages the routes or firewall rules sets this before the member starts. */
+  routing?: Routing;
 }
 
 /**

@@ -1,7 +1,5 @@
 /** The tasks of a host that other code calls. */
-import type { DnsNames } from '../dns/service.ts';
 import type { FeatureTasks } from '../member/feature.ts';
-import type { OrphanWatch } from '../migration/watchMigrations.ts';
 import type { Host } from './host.ts';
 import type { AddressScan } from './leaks/index.ts';
 import type { OwnerHints } from './tasks/ownerHints.ts';
@@ -17,8 +15,6 @@ export interface Watchers {
   readonly lan: LanWatch;
   readonly names: StickyNameWatch;
   readonly networks: NetworkWatch;
-  readonly dns: DnsNames;
-  readonly orphans: OrphanWatch;
   /** Reads the addresses in the other network namespaces of this machine. */
   scanAddresses(): Promise<AddressScan>;
   /** Creates the host's remaining tasks, and orders all but `kernel`. */

@@ -18,9 +18,9 @@ import {
   dockerNamesPath,
   isDockerEndpoint,
 } from '../containers/rundir/dockerNames.ts';
-import type { DnsName } from '../contract/status.ts';
+import type { StatusMethods } from '../contract/status.ts';
 import { findOwner, locateAddress } from '../member/addresses/addressViews.ts';
-import type { Task } from '../member/runtime/tasks.ts';
+import type { Feature, FeatureTasks } from '../member/feature.ts';
 import { namedMember } from '../member/status/peers.ts';
 import { intervalTask, serializeRuns } from '../member/tasks/schedule.ts';
 import { detach, reportBug } from '../support/bugs.ts';
@@ -68,31 +68,14 @@ const retryMs = 5000;
  */
 const connectGraceMs = 5000;
 
-/** The task that serves DNS names. */
-export interface DnsNames extends Task {
-  /** Asks a member that has just connected for the names of its containers. */
-  connected(member: MemberId): void;
-  /**
-   * Call it when a member disconnects. If several members have the same DNS name, the reachable ones take precedence.
-   */
-  disconnected(): void;
-  /** Answers a member's question about the DNS names of containers. Returns undefined for any other question. */
-  answer(question: Uint8Array, from: MemberId): Uint8Array | undefined;
-  /** See `Agent.dnsNames`. */
-  list(): readonly DnsName[];
-}
-
-/**
- * Creates the task that serves the DNS names of containers. While the option `dns` is off, it answers other members
- * with an empty list.
- */
-export function serveDnsNames(parts: Host): DnsNames {
+/** Creates the running feature. While the option `dns` is off, it answers other members with an empty list. */
+export function serveDnsNames(parts: Host): Feature {
   return new DnsNameService(parts);
 }
 
 type DnsJob = 'read' | 'write';
 
-class DnsNameService {
+class DnsNameService implements Feature {
   readonly #parts: Host;
   readonly #exchange: NameExchange;
   readonly #watches: readonly TreeWatch[];
@@ -141,6 +124,18 @@ class DnsNameService {
     ];
   }
 
+  tasks(): FeatureTasks {
+    return { afterReducer: [this] };
+  }
+
+  methods(): Pick<StatusMethods, 'dnsNames'> {
+    return { dnsNames: () => this.#table?.rows() ?? [] };
+  }
+
+  warnings(): readonly Condition[] {
+    return [...Object.values(this.#warnings).flat(), ...(this.#table?.warnings ?? [])];
+  }
+
   start(): void {
     if (this.#parts.options.dns !== 'on') {
       this.#clear();
@@ -156,7 +151,7 @@ class DnsNameService {
     this.#write();
     this.#refresh.start();
     this.#podmanPoll.start();
-    Promise.resolve(this.#parts.routes?.firewallWritten)
+    Promise.resolve(this.#parts.routing?.firewallWritten)
       .then(() => {
         this.#mayServe = true;
         this.#write();
@@ -183,16 +178,13 @@ class DnsNameService {
     this.#write();
   }
 
+  /** If several members have the same DNS name, the reachable ones take precedence. */
   disconnected(): void {
     this.#write();
   }
 
   answer(question: Uint8Array, from: MemberId): Uint8Array | undefined {
     return this.#exchange.answer(question, from);
-  }
-
-  list(): readonly DnsName[] {
-    return this.#table?.rows() ?? [];
   }
 
   /**
@@ -209,7 +201,7 @@ class DnsNameService {
     const run = serializeRuns(async () => {
       if (!this.#isRunning) return;
       try {
-        this.#report(job, await work());
+        this.#warnings[job] = await work();
       } catch (error) {
         this.#fail(job, error as Error);
         schedule(retryMs);
@@ -336,15 +328,7 @@ class DnsNameService {
   }
 
   #fail(job: DnsJob, { message }: Error): void {
-    this.#report(job, [warning('dns-incomplete', 'files', { detail: message })]);
-  }
-
-  #report(job: DnsJob, warnings: readonly Condition[]): void {
-    this.#warnings[job] = warnings;
-    this.#parts.reports.dnsWarnings = [
-      ...Object.values(this.#warnings).flat(),
-      ...(this.#table?.warnings ?? []),
-    ];
+    this.#warnings[job] = [warning('dns-incomplete', 'files', { detail: message })];
   }
 }
 

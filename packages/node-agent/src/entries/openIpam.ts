@@ -3,23 +3,24 @@ import { ok, type Result } from '@hedgerow/core';
 import type { Ipam, IpamOptions, IpamResult } from '../contract/ipam.ts';
 import { withoutFallbackMark } from '../ipam/files/formats/poolDefinitions.ts';
 import { ipamHandle } from '../ipam/handle.ts';
+import { durablePoolKind, parseFoundingPools } from '../ipam/poolKind.ts';
 import { applyEditedPools } from '../library/edits/editedPools.ts';
 import { withPublicCode } from '../library/errors.ts';
 import { openMember } from '../library/openMember.ts';
+import type { ListSteps } from '../library/openSteps.ts';
 import { parseSettings } from '../library/options.ts';
-import { durablePoolKind, parseFoundingPools } from '../ipam/poolKind.ts';
 import type { LibraryRole } from '../library/role.ts';
 import type { RunningMember } from '../library/runningMember.ts';
 import { checkSetPool, setPool } from '../library/setPool.ts';
 import { withServers } from './servers.ts';
-import type { ListSteps } from '../library/openSteps.ts';
 
 const replica: LibraryRole = {
   kind: 'replica',
   async features() {
     const { ipam } = await import('../ipam/feature.ts');
     const { containers } = await import('../containers/feature.ts');
-    return [ipam(), containers()];
+    const { migration } = await import('../migration/feature.ts');
+    return [ipam(), containers(), migration()];
   },
   serve: withServers,
 };

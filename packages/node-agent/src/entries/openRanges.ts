@@ -8,21 +8,21 @@ import type { IpamResult } from '../contract/ipam.ts';
 import type { Ranges, RangesOptions } from '../contract/ranges.ts';
 import { withPeerCode } from '../library/errors.ts';
 import { openMember } from '../library/openMember.ts';
+import type { ListSteps } from '../library/openSteps.ts';
 import { parseSettings, type Settings } from '../library/options.ts';
 import type { LibraryRole } from '../library/role.ts';
 import { isMemberId } from '../member/identity/keys/index.ts';
 import { checkStateDirUnused } from '../member/store/index.ts';
+import { catchUp } from '../ranges/catchUp.ts';
 import { rangesHandle } from '../ranges/handle.ts';
 import { checkFoundingAvoidsLan } from '../ranges/lan.ts';
+import { peerOf } from '../ranges/peer.ts';
 import { parseRangePools } from '../ranges/pools.ts';
 import { standDown } from '../ranges/standDown.ts';
 import { prepareRanges } from '../ranges/start.ts';
 import { encodeValue } from '../support/nameValues.ts';
 import { optional } from '../support/options.ts';
 import { withServers } from './servers.ts';
-import type { ListSteps } from '../library/openSteps.ts';
-import { catchUp } from '../ranges/catchUp.ts';
-import { peerOf } from '../ranges/peer.ts';
 
 /** A peer publishes `value`, a JSON text. */
 function peerRole(value: string | undefined): LibraryRole {
@@ -31,7 +31,8 @@ function peerRole(value: string | undefined): LibraryRole {
     async features() {
       const { ipam } = await import('../ipam/feature.ts');
       const { ranges } = await import('../ranges/feature.ts');
-      return [ipam(), ranges(value)];
+      const { migration } = await import('../migration/feature.ts');
+      return [ipam(), ranges(value), migration()];
     },
     serve: (agent, options) => withServers(agent, options, { isPeer: true }),
   };

@@ -23,9 +23,9 @@ import type {
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Agent } from '../contract/agent.ts';
 import type { Status } from '../contract/status.ts';
+import type { DurablePoolViews } from './addresses/durablePoolViews.ts';
 import type { BlockEffect, Task } from './runtime/tasks.ts';
 import type { MemberKind } from './transport/types.ts';
-import type { DurablePoolViews } from './addresses/durablePoolViews.ts';
 import type { Vote } from './vote.ts';
 
 /** Something that runs on a member. */
@@ -68,6 +68,8 @@ export interface Feature {
   /** Answers another member's question. Returns undefined if the question is not for this feature. */
   answer?(question: Uint8Array, from: MemberId): Uint8Array | undefined;
 
+  /** Encodes the reply to `requestScan`. Only one feature of a member has this. */
+  answerScan?(): Promise<Uint8Array>;
   /** Adds its fields to the reply to `queryRoutes`. */
   extendRoutesReply?(reply: RoutesReply): RoutesReply;
   /** What it knows for the reply to `queryHealth`. */

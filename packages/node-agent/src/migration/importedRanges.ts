@@ -1,8 +1,10 @@
 /** Makes the subnets of a host's old allocator its ranges when an import begins, and drops them when it is undone. */
+
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { type Cidr, overlaps, prefixOf } from '@hedgerow/core/address';
 import { isRangeInUse, ownRanges } from '@hedgerow/core/internal/cluster';
 import { namedRangesIn } from '@hedgerow/core/internal/pool';
+import { hostOf } from '../containers/feature.ts';
 import type { MigrationStep } from '../contract/migrations.ts';
 import {
   importedRangesNote,
@@ -64,6 +66,6 @@ export function storeImportedRanges(
   const named = loadNamedRanges(parts, parts.pools);
   if (!named.ok) return named;
   parts.shell.dispatch({ type: 'namedRanges', ranges: named.value });
-  parts.host?.poolFiles.write();
+  hostOf(parts)?.poolFiles.write();
   return ok(undefined);
 }

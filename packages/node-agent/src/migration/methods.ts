@@ -26,17 +26,14 @@ import {
 } from '@hedgerow/core/internal/fence';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { refuseDurableOnlyMigration } from '@hedgerow/core/internal/pool';
+import { hostOf } from '../containers/feature.ts';
 import type {
   MigratingMember,
   MigrationMethods,
   MigrationReport,
   MigrationStep,
 } from '../contract/migrations.ts';
-import {
-  type ArgumentSchemas,
-  type MethodContext,
-  refuseStopped,
-} from '../member/operations/guard.ts';
+import { type ArgumentSchemas, refuseStopped } from '../member/operations/guard.ts';
 import type { Parts } from '../member/runtime/parts.ts';
 import { allPools } from '../member/runtime/poolKinds.ts';
 import { withMemberNames } from '../member/status/reports.ts';
@@ -69,7 +66,7 @@ const stepFieldNames = [
 ];
 
 /** Creates the agent's methods for migrations. */
-export function migrationMethods({ parts, stopSignal }: MethodContext): MigrationMethods {
+export function migrationMethods(parts: Parts, stopSignal: AbortSignal): MigrationMethods {
   return {
     migrations: () => migrationReports(parts),
     migrate: async (step) => {
@@ -124,7 +121,7 @@ async function migrate(
   if (!stored.ok) return stored;
   if (request.step === 'end') await awaitEndConfirmations(parts, pool, waitUntil);
   // Scan the host again: the import has claimed the held addresses whose containers still run.
-  if (request.step === 'imported') await parts.host?.watchers.kernel.check();
+  if (request.step === 'imported') await hostOf(parts)?.watchers.kernel.check();
   const report = migrationReport(parts, pool);
   return report === undefined
     ? refuse('not-migrating', `Pool ${pool} has no migration.`)
@@ -167,7 +164,7 @@ async function recordStep(
     nodeState.booted &&
     !nodeState.isInDoubt &&
     !isFencePending(nodeState) &&
-    parts.host?.poolFiles.isFencePublished() !== false;
+    hostOf(parts)?.poolFiles.isFencePublished() !== false;
   // Check in a loop, because another call may take a migration step just after the wait ends.
   while (!isIdle()) if (!(await waitUntil(isIdle))) return refuseNotReady();
   const nextStatement = statementAfterStep(migrationFactsOf(parts, pool), step);

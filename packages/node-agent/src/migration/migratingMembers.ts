@@ -1,4 +1,5 @@
 /** Checks that the other members are ready for a migration step, and names those that are not. */
+
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { overlaps, type Prefix, prefixOf } from '@hedgerow/core/address';
 import { isLargeCluster, migrationState } from '@hedgerow/core/internal/cluster';
@@ -12,6 +13,7 @@ import {
 } from '@hedgerow/core/internal/fence';
 import { encode } from 'cborg';
 import * as z from 'zod';
+import { hostOf } from '../containers/feature.ts';
 import type { MigrationStep } from '../contract/migrations.ts';
 import type { Parts } from '../member/runtime/parts.ts';
 import { decodeAnswer } from '../member/status/nodeSummary.ts';
@@ -137,8 +139,11 @@ export async function answerScanRequest(parts: Parts): Promise<Uint8Array> {
   return encode(await scanForOrphans(parts));
 }
 
-async function scanForOrphans({ host }: Parts): Promise<ScanAnswer> {
-  const [unseen = '', pools = []] = (await host?.watchers.orphans.scan()) ?? [];
+async function scanForOrphans(parts: Parts): Promise<ScanAnswer> {
+  const host = hostOf(parts);
+  if (host === undefined) return ['', []];
+  const { scanAllPools } = await import('./orphans.ts');
+  const [unseen, pools] = await scanAllPools(host);
   return [unseen.slice(0, maxProblemTextLength), pools];
 }
 

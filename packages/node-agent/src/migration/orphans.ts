@@ -11,6 +11,7 @@ import { type FenceStep, stageOf, subtractPrefixes } from '@hedgerow/core/intern
 import type { Host } from '../containers/host.ts';
 import { scanAddresses } from '../containers/leaks/index.ts';
 import { addressLocation } from '../containers/locations.ts';
+import type { WatchedHost } from '../containers/watchers.ts';
 import { hostPrefix } from '../support/addresses.ts';
 
 type Dependencies = Pick<Host, 'pools' | 'runDirectory' | 'shell'>;
@@ -136,14 +137,14 @@ async function untilStored({ shell }: Dependencies): Promise<void> {
   while (isFencePending(shell.state) && performance.now() < untilMs) await sleep(20);
 }
 
-/** See `OrphanWatch.scan`. */
-export async function scanAllPools(parts: Host): Promise<[string, string[]]> {
+/** Scans now. Returns what it could not inspect, and the pools whose old allocator may still run. */
+export async function scanAllPools(parts: WatchedHost): Promise<[string, string[]]> {
   const pools = [...parts.shell.state.fences.keys()];
   const [{ unseen: inspectionProblem = '' }, ...found] = await Promise.all([
     scanAddresses(),
     ...pools.map((pool) => holdOrphans(parts, pool)),
   ]);
-  await parts.host?.watchers.kernel.check();
+  await parts.watchers.kernel.check();
   // An unfinished import also keeps the migration open, even if this check found no orphaned address. The periodic
   // check may have found one first, and the operator may not have received that fence statement yet.
   const stillMigratingPools = pools.filter((pool, at) => found[at] || isImporting(parts, pool));

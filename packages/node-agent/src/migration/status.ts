@@ -1,4 +1,5 @@
 /** The migrations of pools, read from the parts of a running agent. Changes nothing. */
+
 import {
   covers,
   formatAddress,
@@ -16,12 +17,13 @@ import {
   stageOf,
 } from '@hedgerow/core/internal/fence';
 import { isRangeGateway } from '@hedgerow/core/internal/ranges';
+import { hostOf } from '../containers/feature.ts';
 import type { MigratingMember, MigrationReport } from '../contract/migrations.ts';
 import { announcedAddressesInPool } from '../member/machine/poolAddresses.ts';
 import type { Parts } from '../member/runtime/parts.ts';
 import { namedMember } from '../member/status/peers.ts';
 
-type Dependencies = Pick<Parts, 'env' | 'host' | 'shell'>;
+type Dependencies = Pick<Parts, 'env' | 'features' | 'shell'>;
 
 /** See `Agent.migrations`. */
 export function migrationReports(parts: Dependencies): readonly MigrationReport[] {
@@ -40,7 +42,7 @@ export function migrationsInForce(parts: Dependencies): {
 
 /** Reports a pool's latest migration. Returns undefined if the pool has had none. */
 export function migrationReport(
-  { env, host, shell }: Dependencies,
+  { env, features, shell }: Dependencies,
   pool: string,
 ): MigrationReport | undefined {
   const { fence, prefix, members, hasDeparted } = migrationState(shell.state, env, pool);
@@ -62,13 +64,13 @@ export function migrationReport(
       ...namedMember(env, member),
       isGone: hasDeparted(member),
       ...progressOf(fence, member),
-      ...(prefix && heldByHostField({ env, host, shell }, pool, fence, member)),
+      ...(prefix && heldByHostField({ env, features, shell }, pool, fence, member)),
     })),
   };
 }
 
 function heldByHostField(
-  { env, host, shell }: Dependencies,
+  { env, features, shell }: Dependencies,
   poolName: string,
   fence: Fence,
   member: MemberId,
@@ -77,7 +79,8 @@ function heldByHostField(
   const [held = [], body] = [fence.held.get(member), env.replica.members.get(member)];
   if (held.length === 0) return {};
   const announced = body && pool ? announcedAddressesInPool(pool, body) : [];
-  const ownNetwork = member === shell.state.member ? host?.findings.currentNetwork() : undefined;
+  const ownNetwork =
+    member === shell.state.member ? hostOf({ features })?.findings.currentNetwork() : undefined;
   const ownHostAddresses = new Set(ownNetwork?.addresses.map(formatAddress));
   const heldHostAddresses = held.filter(
     (each) =>

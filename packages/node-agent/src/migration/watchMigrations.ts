@@ -15,17 +15,19 @@ import {
   holdRemainingOrphans,
   isImporting,
   oldAllocatorRange,
-  scanAllPools,
   tickMs,
 } from './orphans.ts';
 
-type Dependencies = Pick<
-  Host,
-  'bootId' | 'env' | 'options' | 'pools' | 'reports' | 'runDirectory' | 'shell'
->;
+type Dependencies = Pick<Host, 'bootId' | 'env' | 'options' | 'pools' | 'runDirectory' | 'shell'>;
 
 /** The interval between scans of this host's interfaces. */
 const scanIntervalMs = 5_000;
+
+/** Watches the addresses that a migration holds. */
+export interface HeldAddressWatch extends Task {
+  /** Why this node cannot see whether they are still in use. */
+  problem(): string | undefined;
+}
 
 /**
  * Creates the task that releases the addresses that a migration holds on this node, once their containers have ended.
@@ -35,12 +37,13 @@ const scanIntervalMs = 5_000;
  * has ended. The task releases nothing while the agent is blind. Nor does it while the import is unfinished, because
  * the old allocator may still list the addresses.
  */
-export function watchHeldAddresses(parts: Dependencies): Task {
+export function watchHeldAddresses(parts: Dependencies): HeldAddressWatch {
+  let problem: string | undefined;
   let absentSinceMs = new Map<string, number>();
   async function check(): Promise<void> {
     const poolsWithHolds = parts.pools.filter(({ name }) => heldPrefixes(parts, name).length > 0);
     const observed = poolsWithHolds.length === 0 ? undefined : await netnsPathByLiveAddress();
-    parts.reports.migrationProblem = observed?.ok === false ? observed.error.message : undefined;
+    problem = observed?.ok === false ? observed.error.message : undefined;
     const [before, nowMs] = [absentSinceMs, parts.env.nowMs];
     absentSinceMs = new Map();
     if (observed?.ok !== true) return;
@@ -64,8 +67,8 @@ export function watchHeldAddresses(parts: Dependencies): Task {
     }
   }
   // Release nothing if leak collection is off, because containers that this agent cannot see may then be running.
-  if (parts.options.leakCollection === 'off') return {};
-  return intervalTask(scanIntervalMs, skipIfRunning(check));
+  if (parts.options.leakCollection === 'off') return { problem: () => undefined };
+  return { ...intervalTask(scanIntervalMs, skipIfRunning(check)), problem: () => problem };
 }
 
 function heldPrefixes({ shell: { state } }: Dependencies, pool: string): readonly Prefix[] {
@@ -75,8 +78,6 @@ function heldPrefixes({ shell: { state } }: Dependencies, pool: string): readonl
 /** Watches for orphaned addresses. Call `changed` when a fence has changed. */
 export interface OrphanWatch extends Task {
   changed(): void;
-  /** Scans now. Returns what it could not inspect, and the pools whose old allocator may still run. */
-  scan(): Promise<[unseen: string, pools: string[]]>;
 }
 
 /**
@@ -107,7 +108,6 @@ export function watchOrphans(parts: Host): OrphanWatch {
   const timer = intervalTask(tickMs, skipIfRunning(check));
   let isRunning = false;
   return {
-    scan: () => scanAllPools(parts),
     changed: () => void (isRunning && timer.start()),
     start() {
       isRunning = true;

@@ -92,7 +92,7 @@ function contextOf(parts: Host, stopSignal: AbortSignal): PreviousAddressesConte
     },
     onReuse({ address }, { network, containerId }) {
       // Docker generates a new MAC address at each start, and not every version announces it.
-      if (network === 'docker' && address.family === 4 && parts.routes !== undefined)
+      if (network === 'docker' && address.family === 4 && parts.routing !== undefined)
         detach(announceMac(formatAddress(address), containerId.replaceAll('-', ':'), stopSignal));
     },
   };

@@ -4,7 +4,6 @@
  * address answered, unless the probe failed.
  */
 
-import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import {
   contains,
@@ -34,8 +33,7 @@ import { withHostsExcluded } from '../../member/addresses/localPools.ts';
 import { isExcluded } from '../../member/machine/poolAddresses.ts';
 import type { Task } from '../../member/runtime/tasks.ts';
 import { intervalTask } from '../../member/tasks/schedule.ts';
-import { filterRoutable, routeModeOf } from '../../network/index.ts';
-import type { Route } from '../../support/routeTable.ts';
+import { routeModeOf } from '../../network/index.ts';
 import type { Host } from '../host.ts';
 import {
   filterCorrectlyRouted,
@@ -47,6 +45,7 @@ import {
 } from '../lan/index.ts';
 import type { LocalNetwork } from '../networks/localNetwork.ts';
 import { readLocalNetwork } from '../networks/localNetwork.ts';
+import type { ProbeRoutes } from '../routing.ts';
 import { addressesToProbe, batchesOf, batchSize } from './probeTargets.ts';
 
 type Dependencies = Pick<
@@ -60,8 +59,7 @@ type Dependencies = Pick<
   | 'pools'
   | 'findings'
   | 'host'
-  | 'routes'
-  | 'tunnel'
+  | 'routing'
   | 'probeExempt'
 >;
 
@@ -258,18 +256,18 @@ function resultText({ targets, isSample, answered, paths, failure }: ProbeBatch)
 
 async function probeAll(round: ProbeRound): Promise<void> {
   const { parts, pool, batches } = round;
-  const isRouted = routeModeOf(parts.options).routesToPeers && pool.routes !== 'none';
+  const probeRoutes = pool.routes === 'none' ? undefined : parts.routing?.probeRoutes;
   const localNetwork = await readLocalNetwork().catch((error: Error) => {
     // Ignore a failure of `ip` if the pool is neither routed nor on a local link, because it then needs no probe.
     const cidrs = Object.values(networkInterfaces()).flatMap((all = []) => all);
     const isOnLink = cidrs.some(
       ({ cidr }) => cidr !== null && sharesNetworkWithTargets(cidr, batches),
     );
-    if (isRouted || isOnLink) throw error;
+    if (probeRoutes || isOnLink) throw error;
   });
   if (localNetwork === undefined) return;
   await probeLinks(round, localNetwork);
-  if (isRouted) await probeFormerHosts(round, localNetwork);
+  if (probeRoutes) await probeFormerHosts(round, localNetwork, probeRoutes);
 }
 
 /** True if this address of an interface, with its prefix length, is on one network with any target. */
@@ -315,24 +313,26 @@ async function probeLinks(round: ProbeRound, localNetwork: LocalNetwork): Promis
   recordAnswers(round, targets, await probe(targets, links, round.signal));
 }
 
-async function probeFormerHosts(round: ProbeRound, localNetwork: LocalNetwork): Promise<void> {
-  const { parts, pool, batches, hosts } = round;
+async function probeFormerHosts(
+  round: ProbeRound,
+  localNetwork: LocalNetwork,
+  probeRoutes: ProbeRoutes,
+): Promise<void> {
+  const { pool, batches, hosts } = round;
   const paths = batches.map((batch) => {
     const { targets, prefix, holding } = batch;
     const formerHostEntries = [...(hosts[holding.prefix] ?? []), ...(hosts[holding.record] ?? [])];
     if (formerHostEntries.length === 0 && batch.paths.size === 0 && targets.length > 0)
       batch.failure ??= `the host of the former owner of ${prefix} is unknown, so it cannot be probed`;
-    const routes = formerHostEntries.flatMap(
-      (hostEntry) => routeTo(parts, hostEntry, prefix, localNetwork) ?? [],
+    const routes = formerHostEntries.flatMap((hostEntry) =>
+      probeRoutes.through(hostEntry, prefix, pool, localNetwork),
     );
-    const wantedRoutes = { routes, unroutable: [] };
-    return { routes: filterRoutable(wantedRoutes, [pool], localNetwork.networks).routes, targets };
+    return { routes, targets };
   });
   try {
     for (let at = 0; paths.some(({ routes }) => at < routes.length); at++) {
       const temporaryRoutes = paths.flatMap(({ routes }) => routes[at] ?? []);
-      await parts.routes?.setTemporary(temporaryRoutes);
-      await parts.tunnel?.awaitHosts(temporaryRoutes, round.signal);
+      await probeRoutes.set(temporaryRoutes, round.signal);
       const targets = paths.flatMap(({ routes: { [at]: route }, targets: all }) =>
         route === undefined ? [] : all.map((target) => ({ ...target, via: route.via })),
       );
@@ -346,45 +346,8 @@ async function probeFormerHosts(round: ProbeRound, localNetwork: LocalNetwork): 
       recordAnswers(round, [...routed], await probe([...routed], [], round.signal));
     }
   } finally {
-    await parts.routes?.setTemporary([]);
+    await probeRoutes.clear();
   }
-}
-
-/**
- * Returns the route for a hold-down probe of `prefix` through the former owner's host, or undefined if none of that
- * host's addresses is usable. Throws if the tunnel cannot carry the probe or its answer.
- */
-function routeTo(
-  { tunnel }: Dependencies,
-  hostEntry: readonly string[],
-  prefix: string,
-  localNetwork: LocalNetwork,
-): Route | undefined {
-  if (tunnel === undefined) {
-    const via = findNextHop(hostEntry, prefix, localNetwork);
-    return via === undefined ? undefined : { prefix, via };
-  }
-  const family = tunnel.family();
-  const host = hostEntry.find((text) => isIP(text) === family);
-  const [member, key] = hostEntry.filter((text) => isIP(text) === 0);
-  if (host === undefined || member === undefined) return undefined;
-  if (!tunnel.status().addresses.some((address) => isIP(address) === prefixOf(prefix).family))
-    throw new Error(`the tunnel device has no address from which to probe ${prefix}`);
-  return tunnel.route(prefix, member, host, key);
-}
-
-/** The first of a host's addresses that can be the next hop for this prefix. */
-function findNextHop(
-  hostEntry: readonly string[],
-  prefix: string,
-  localNetwork: LocalNetwork,
-): string | undefined {
-  return hostEntry.find((text) => {
-    const hop = parseAddress(text);
-    if (!hop.ok || hop.value.family !== prefixOf(prefix).family) return false;
-    if (localNetwork.addresses.some(({ value }) => value === hop.value.value)) return false;
-    return localNetwork.networks.some((network) => contains(network.prefix, hop.value));
-  });
 }
 
 function recordAnswers(
@@ -420,7 +383,7 @@ const maxFormerOwners = 4;
 type FormerHosts = Readonly<Record<RecordId, readonly (readonly string[])[]>>;
 
 /** Returns a function that updates and returns the stored host addresses of the former owners of space in hold-down. */
-function trackFormerHosts({ state, shell, env, log, tunnel }: Dependencies): () => FormerHosts {
+function trackFormerHosts({ state, shell, env, log, routing }: Dependencies): () => FormerHosts {
   const stored = state.store.note(formerHostsNote);
   let knownFormerHosts: FormerHosts = formerHostsSchema.parse(
     JSON.parse((stored.ok && stored.value) || '{}'),
@@ -441,12 +404,12 @@ function trackFormerHosts({ state, shell, env, log, tunnel }: Dependencies): () 
       // Also remember the host of a handover's target. If the target is forgotten, the VM's address enters hold-down,
       // and no record names the target as a former owner.
       const target = promisedTo && env.replica.members.get(promisedTo.member);
-      const targets = target ? [memberHostEntry(target, tunnel)] : knownFormerHosts[prefix];
+      const targets = target ? [memberHostEntry(target, routing)] : knownFormerHosts[prefix];
       if (targets !== undefined) next[prefix] = targets;
       if (use !== 'resting') continue;
       if (knownFormerHosts[record] === undefined) transfers ??= transfersIn(env.replica);
       const hosts =
-        knownFormerHosts[record] ?? formerOwnerHosts(env.replica, transfers, record, tunnel);
+        knownFormerHosts[record] ?? formerOwnerHosts(env.replica, transfers, record, routing);
       if (hosts.length > 0) next[record] = hosts;
     }
     if (JSON.stringify(next) === JSON.stringify(knownFormerHosts)) return knownFormerHosts;
@@ -476,9 +439,11 @@ function transfersIn(replica: Replica): TransferRecords {
  */
 function memberHostEntry(
   { member, nodeAddresses: announced, tunnelKey }: MemberBody,
-  tunnel: Dependencies['tunnel'],
+  routing: Dependencies['routing'],
 ): readonly string[] {
-  const workingAddresses = announced.filter((address) => address === tunnel?.endpointOf(member));
+  const workingAddresses = announced.filter(
+    (address) => address === routing?.probeRoutes?.endpointOf(member),
+  );
   return [
     ...new Set([...workingAddresses, ...announced]),
     member,
@@ -490,14 +455,14 @@ function formerOwnerHosts(
   replica: Replica,
   transfers: TransferRecords | undefined,
   record: RecordId,
-  tunnel: Dependencies['tunnel'],
+  routing: Dependencies['routing'],
 ): FormerHosts[RecordId] {
   const hosts: (readonly string[])[] = [];
   let entry = transfers?.get(record);
   while (entry !== undefined && hosts.length < maxFormerOwners) {
     const proof = entry.certificate && decodeProof(entry.certificate);
     const owner = proof?.ok ? replica.members.get(proof.value.owner) : undefined;
-    if (owner !== undefined) hosts.push(memberHostEntry(owner, tunnel));
+    if (owner !== undefined) hosts.push(memberHostEntry(owner, routing));
     entry = transfers?.get(entry.body.predecessors[0] ?? '');
   }
   return hosts;

@@ -1,4 +1,4 @@
-/** Watches the networks of this host: removes old routes, warns of conflicts with pools, and keeps the pool files current. */
+/** Watches the networks of this host: warns of conflicts with pools, and keeps the pool files current. */
 
 import { isVmLauncher } from '@hedgerow/core/internal/claims';
 import { isLargeCluster } from '@hedgerow/core/internal/cluster';
@@ -10,7 +10,6 @@ import { recordCheckFailure } from '../../member/runtime/taskReports.ts';
 import type { Task } from '../../member/runtime/tasks.ts';
 import { lostStateWarnings } from '../../member/status/warnings.ts';
 import { intervalTask } from '../../member/tasks/schedule.ts';
-import { routeModeOf } from '../../network/index.ts';
 import { detach } from '../../support/bugs.ts';
 import type { Host } from '../host.ts';
 import type { ClaimWithNetns } from '../leaks/claimList.ts';
@@ -47,8 +46,7 @@ type Dependencies = Pick<
   | 'poolFiles'
   | 'pools'
   | 'reports'
-  | 'routes'
-  | 'library'
+  | 'routing'
   | 'runDirectory'
   | 'shell'
   | 'state'
@@ -60,8 +58,6 @@ interface Hooks {
   onScan(): void;
   /** Called when the alarm `duplicate` may have changed. */
   onDuplicates(): void;
-  /** Removes the routes of an earlier start, and returns their number. */
-  endRouting(): Promise<number>;
 }
 
 /** The task that watches this host's networks. */
@@ -110,9 +106,6 @@ export function watchHost(parts: Dependencies, hooks: Hooks): NetworkWatch {
   return {
     check: () => isRunning && scanNow(),
     start() {
-      // A library member writes no routes, so those of its cluster belong to the machine's own agent.
-      if (parts.routes === undefined && parts.pools.length > 0 && parts.library === undefined)
-        detach(removeLeftoverRoutes(parts, hooks));
       detach(scanNow());
       isRunning = true;
       parts.events.on('pools', scanNow);
@@ -145,15 +138,6 @@ function affectsWithheldAddresses(
   );
 }
 
-async function removeLeftoverRoutes({ log }: Dependencies, { endRouting }: Hooks): Promise<void> {
-  try {
-    const routes = await endRouting();
-    if (routes > 0) log.info({ routes }, 'removed the routes that an earlier start had written');
-  } catch (error) {
-    log.debug({ problem: String(error) }, 'cannot list the routes of an earlier start');
-  }
-}
-
 /** Inspects this host's networks, and returns warnings of conflicts with the pools. Undefined if that fails. */
 async function scanNetworks(parts: Dependencies): Promise<readonly Condition[] | undefined> {
   try {
@@ -180,7 +164,7 @@ async function scanNetworks(parts: Dependencies): Promise<readonly Condition[] |
       ...overlapWarnings(
         pools,
         { ...localNetwork, networks },
-        routeModeOf(parts.options).writesRoutes ? withCalicoRoutes(routes) : routes,
+        parts.routing?.writesRoutes ? withCalicoRoutes(routes) : routes,
         migratingPools,
         migratedPools,
       ),

@@ -12,7 +12,6 @@ import { isAllocatable } from '../../member/machine/poolAddresses.ts';
 import { recordCheckFailure } from '../../member/runtime/taskReports.ts';
 import type { BlockEffect, Task, Tasks } from '../../member/runtime/tasks.ts';
 import { intervalTask, serializeRuns } from '../../member/tasks/schedule.ts';
-import { routeModeOf } from '../../network/index.ts';
 import { detach } from '../../support/bugs.ts';
 import { type ForeignMachines, isMigrating, storeForeignMachines } from '../findings.ts';
 import type { Host } from '../host.ts';
@@ -44,7 +43,7 @@ type Dependencies = PoolSources &
     | 'findings'
     | 'poolFiles'
     | 'runDirectory'
-    | 'routes'
+    | 'routing'
     | 'state'
     | 'register'
     | 'events'
@@ -115,7 +114,7 @@ export function watchLan(parts: Dependencies, { kernel, telling }: TaskDependenc
         kernel.check(true),
         needsLanScan && awaitWithTimeout(parts, scan(true)),
         // Export the route first. Otherwise a crash could leave containers starting in a block that is never announced.
-        routeModeOf(parts.options).exportsBlocks && parts.routes?.settled(),
+        parts.routing?.exportBlocks(),
       ]);
       detach(scans.then(() => isStopped || open()));
     },

@@ -2,9 +2,9 @@
 
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Agent } from '../../contract/agent.ts';
-import { migrationMethods } from '../../migration/methods.ts';
 import { checkStrictOptions, optional } from '../../support/options.ts';
 import { clusterViewMethods } from '../addresses/clusterView.ts';
+import { addressReportMethods } from '../addresses/methods.ts';
 import type { EventBuffer } from '../runtime/eventBuffer.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allocatesWithoutQuorum, isAllocatingState } from '../status/allocating.ts';
@@ -19,7 +19,6 @@ import { poolMethods } from './pools.ts';
 import { reconnectMethods } from './reconnect.ts';
 import { statusMethods } from './status.ts';
 import { tokenMethods } from './tokens.ts';
-import { addressReportMethods } from '../addresses/methods.ts';
 
 /** What `createAgent` returns. */
 export function agentHandle(
@@ -48,7 +47,6 @@ export function agentHandle(
     ...memberMethods(context),
     ...poolMethods(context),
     ...poolChangeMethods(context),
-    ...migrationMethods(context),
     ...disputeMethods(context),
     ...checkpointMethods(context),
     ...drainMethods(context),

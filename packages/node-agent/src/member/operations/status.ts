@@ -13,7 +13,10 @@ import { checkpointReport } from './checkpoints.ts';
 import type { MethodContext } from './guard.ts';
 
 /** Creates the agent's methods for status reports. */
-export function statusMethods({ parts, stopSignal }: MethodContext): Omit<StatusMethods, 'takeAdds'> {
+export function statusMethods({
+  parts,
+  stopSignal,
+}: MethodContext): Omit<StatusMethods, 'takeAdds'> {
   const { state, env, journal } = parts;
   const { network } = state.store.identity;
   const { member } = state.key;
@@ -36,7 +39,7 @@ export function statusMethods({ parts, stopSignal }: MethodContext): Omit<Status
     askRoutes: (member) => queryRoutes(parts, member),
     askHealth: (member) => queryHealth(parts, member),
     askAlarms: (member) => queryAlarms(parts, member),
-    dnsNames: () => parts.host?.watchers.dns.list() ?? [],
+    dnsNames: () => [],
     map: (pool) => {
       const { view, members } = env.replica;
       const ranges = publishedRanges(env.replica);

@@ -23,10 +23,6 @@ export interface TaskReports {
   registerWrites: number;
   /** Returns the live members that the latest token or the roster names, and that this node does not know. */
   unknownMembers?: () => readonly MemberId[];
-  /** The warnings that explain why some containers have no DNS name. */
-  dnsWarnings?: readonly Condition[];
-  /** Why this node cannot see whether the addresses that a migration holds are still in use. */
-  migrationProblem?: string | undefined;
   /** The alarm for votes that this node cannot store, while it stands. */
   failedVotes?: readonly Alarm[];
   /** The warning about a copied state directory, if there is one. */

@@ -64,7 +64,7 @@ export interface RequestHandlers {
   health(): Promise<Uint8Array>;
   query(question: Uint8Array, from: MemberId): Promise<Uint8Array | undefined>;
   /** Inspects this host's containers at another member's request, and returns the encoded reply. */
-  scan(): Promise<Uint8Array>;
+  scan(): Promise<Uint8Array | undefined>;
   /** Handles this node's revocation, or an order that it must leave. */
   handleOrder(order: Uint8Array): void;
 }

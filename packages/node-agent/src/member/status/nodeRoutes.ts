@@ -17,19 +17,17 @@ const routesSchema = z.object({
   addresses: z.array(z.string()).max(maxAddresses),
 });
 
-type Dependencies = Pick<Parts, 'options' | 'host' | 'features' | 'shell'>;
+type Dependencies = Pick<Parts, 'options' | 'features' | 'shell'>;
 
 /** Encodes this node's reply to `queryRoutes`. */
 export function encodeOwnRoutes(parts: Dependencies): Uint8Array {
-  const { options, host } = parts;
-  const { port, addresses: tunnelAddresses = [] } = host?.tunnel?.status() ?? {};
+  const { options } = parts;
   const own: RoutesReply = {
     mode: options.routes ?? 'none',
-    ...(port && { port }),
     canEncrypt: true,
     isPeer: false,
     keepsRanges: parts.shell.state.namedRanges !== undefined,
-    addresses: tunnelAddresses,
+    addresses: [],
   };
   const reply = parts.features.reduce(
     (each, feature) => feature.extendRoutesReply?.(each) ?? each,

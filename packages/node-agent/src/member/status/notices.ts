@@ -28,7 +28,6 @@ export function noticeFields(
     ...(parts.reports.forgottenHosts ?? []),
     ...(parts.host ? parts.reports.hostWarnings : lostStateWarnings(parts)),
     ...parts.features.flatMap((feature) => feature.warnings?.(isFullStatus) ?? []),
-    ...(parts.reports.dnsWarnings ?? []),
     ...rewordRemedies(parts, parts.reports.copyWarnings ?? []),
     ...(parts.host?.findings.foreign.warnings ?? []),
     ...noPoolForZoneWarnings(parts),

@@ -28,9 +28,6 @@ import type {
   Status,
   StatusAdvice,
 } from '../../contract/status.ts';
-import { migrationsInForce } from '../../migration/status.ts';
-import { forwardingProblems } from '../../network/forwarding.ts';
-import type { RouteProblem } from '../../network/index.ts';
 import { shortId } from '../../support/text.ts';
 import { version } from '../../support/version.ts';
 import { effectiveHeldAddresses } from '../addresses/unavailable.ts';
@@ -38,6 +35,7 @@ import { listenAddresses } from '../runtime/network.ts';
 import { otherClusterAlarms } from '../runtime/otherClusters.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { blockPools, rangePools } from '../runtime/poolKinds.ts';
+import { voteOf } from '../vote.ts';
 import { drainStatus } from './drains.ts';
 import { noticeFields } from './notices.ts';
 import { isDepartedWithPins, offlineStatus, pinStatus, waitingForOffline } from './offline.ts';
@@ -46,7 +44,6 @@ import { poolStatus } from './poolStatus.ts';
 import { commandLineName, removalAdvice } from './recovery.ts';
 import { emptyIfClone, markAsConnecting, summarizeSimilar, waitingForDials } from './waiting.ts';
 import { outsideZoneField } from './zones.ts';
-import { voteOf } from '../vote.ts';
 
 /** The parts that the status is read from. */
 export type StatusSources = Pick<
@@ -112,7 +109,6 @@ export function statusOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>
     upMs: Math.round(performance.now() - parts.startedMs),
     listen: listenAddresses(parts.options),
     routes: parts.options.routes ?? 'none',
-    ...(host?.tunnel && { tunnel: host.tunnel.status() }),
     state: phaseOf(node, others + 1),
     pools: blockPools(parts).map((pool) => ({
       ...poolStatus(parts, pool),
@@ -125,7 +121,6 @@ export function statusOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>
     ),
     alarms: collectAlarms(parts, dials),
     ...noticeFields(parts, onlyPeers === undefined, waitingEntries),
-    ...migrationsInForce(parts),
     ...offlineStatus(parts),
     ...pinStatus(parts),
     ...(onlyPeers === undefined && drainStatus(parts)),
@@ -185,32 +180,13 @@ function withAdvice<Entry extends Waiting>(
 }
 
 function waitingForMachine(parts: Host): readonly Waiting[] {
-  return [
-    ...parts.runDirectory.problems(),
-    ...parts.routeProblems().map(waitingForRoute),
-    ...waitingForForwarding(parts),
-    ...waitingForMigrationScan(parts),
-    ...waitingForHeldAddresses(parts),
-  ];
+  return [...parts.runDirectory.problems(), ...waitingForHeldAddresses(parts)];
 }
 
 /** Reports the pools for containers that a replica does not serve. */
 function waitingForRunDirectory(parts: StatusSources): readonly Waiting[] {
   if (isNeverHost(parts)) return [];
   return rangePools(parts).map(({ name }) => waiting('run-directory', 'absent', { pool: name }));
-}
-
-function waitingForRoute({
-  prefix,
-  reason: detail,
-  isRefused,
-  isOtherMode,
-  unfiltered,
-}: RouteProblem): Waiting {
-  if (unfiltered) return waiting('route-refused', 'no-filter', { detail, tunnel: unfiltered });
-  if (isOtherMode) return waiting('route', 'encryption', { detail });
-  if (prefix === '') return waiting('route-refused', 'all', { detail });
-  return waiting(isRefused ? 'route-refused' : 'route', 'prefix', { prefix, detail });
 }
 
 function guardianStatus({ shell, env }: StatusSources): GuardianStatus {
@@ -256,11 +232,6 @@ function peersOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>): reado
   });
 }
 
-function waitingForMigrationScan({ reports }: Host): Status['waiting'] {
-  const detail = reports.migrationProblem;
-  return detail === undefined ? [] : [waiting('migration', 'cannot-observe', { detail })];
-}
-
 function waitingForHeldAddresses({ env, findings, pools }: Host): Status['waiting'] {
   const all = effectiveHeldAddresses(env, findings.held);
   return pools.flatMap(({ name: pool }) => {
@@ -269,12 +240,6 @@ function waitingForHeldAddresses({ env, findings, pools }: Host): Status['waitin
       .map(({ text, where }) => ({ address: text, where }));
     return addresses.length === 0 ? [] : [waiting('held', 'no-claim', { pool, addresses })];
   });
-}
-
-function waitingForForwarding({ routeMode, pools, routes: kernel }: Host): Status['waiting'] {
-  if (!routeMode.writesRoutes || kernel?.turnsOnForwarding()) return [];
-  const routed = pools.filter(({ routes }) => routes !== 'none');
-  return forwardingProblems(routed);
 }
 
 /** Matches any member id, known or not. */

@@ -12,7 +12,7 @@ import {
   withRangeGateways,
 } from '@hedgerow/core/internal/ranges';
 import { dialAddresses } from '../machine/announcement.ts';
-import { hostAddresses, maxAnnouncedAddresses } from '../machine/host.ts';
+import { hostAddresses } from '../machine/host.ts';
 import { listenAddresses } from '../runtime/network.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
@@ -25,7 +25,6 @@ type Dependencies = Pick<
   | 'blocks'
   | 'events'
   | 'features'
-  | 'host'
   | 'log'
   | 'name'
   | 'options'
@@ -66,7 +65,7 @@ export function announceAddresses(
   const mayAnnounce = createRateLimit();
   const announce = (): void => {
     hosts = readHostAddresses();
-    const body = buildAnnouncement(parts, withVpnAddresses(parts, hosts), readPoolAddresses());
+    const body = buildAnnouncement(parts, hosts, readPoolAddresses());
     const text = JSON.stringify(body);
     const levelAnnouncement = prepareLevelAnnouncement(parts);
     const hasNewAddresses =
@@ -81,7 +80,6 @@ export function announceAddresses(
     lastPoolAddresses = body.inPools ?? [];
     const { level, ...newerFields } = levelAnnouncement;
     parts.shell.dispatch({ type: 'announce', body: { ...body, ...newerFields }, level });
-    parts.host?.routes?.update();
     for (const { announcing } of parts.features) announcing?.onAnnounced?.();
     parts.blocks.publishPools();
   };
@@ -182,13 +180,6 @@ function createRateLimit(): () => boolean {
   };
 }
 
-/** Adds the address of a VPN that is down. If this node withdrew it, other members would send their packets outside the VPN. */
-function withVpnAddresses({ host }: Dependencies, hosts: readonly string[]): readonly string[] {
-  if (hosts.length === 0) return hosts;
-  const vpnAddresses = host?.tunnel?.status().vpn?.map(({ address }) => address) ?? [];
-  return [...new Set([...hosts, ...vpnAddresses])].slice(0, maxAnnouncedAddresses);
-}
-
 /**
  * Builds this node's announcement. If the host has lost its network and has no addresses, the announcement repeats the
  * previous addresses.
@@ -203,13 +194,11 @@ function buildAnnouncement(
   const lastAnnouncement = env.replica.members.get(state.key.member);
   const listen = listenAddresses(options);
   const dial = dialAddresses({ advertise, listen, listening: transport.addresses() }, hosts);
-  const detectedEndpoints =
-    parts.host?.tunnel?.announcedEndpoints(advertise, hosts, lastAnnouncement?.nodeAddresses) ??
-    parts.features.reduce(
-      (found, { announcing }) =>
-        announcing?.nodeAddresses?.(found, lastAnnouncement?.nodeAddresses) ?? found,
-      hosts,
-    );
+  const detectedEndpoints = parts.features.reduce(
+    (found, { announcing }) =>
+      announcing?.nodeAddresses?.(found, lastAnnouncement?.nodeAddresses) ?? found,
+    hosts,
+  );
   const endpoints = nodeAddresses.length > 0 ? nodeAddresses : detectedEndpoints;
   const isCutOff = hosts.length === 0 && poolAddresses.length === 0;
   const ownAddresses = isCutOff

@@ -5,12 +5,12 @@
  * until a feature of that level is used: the node that uses it announces the level first, and the others follow it. A
  * field is announced only when all have, because older releases reject it.
  */
-import { encryptionLevel, featureLevel, highestLevel } from '@hedgerow/core/internal/membership';
+import { featureLevel, highestLevel } from '@hedgerow/core/internal/membership';
 import { membersBelowLevel } from '../admission/levels.ts';
 import type { Feature, NewerFields } from '../feature.ts';
 import type { Parts } from '../runtime/parts.ts';
 
-type Dependencies = Pick<Parts, 'env' | 'features' | 'log' | 'shell' | 'state' | 'host'>;
+type Dependencies = Pick<Parts, 'env' | 'features' | 'log' | 'shell' | 'state'>;
 
 /** What a node may announce. */
 interface LevelAnnouncement extends NewerFields {
@@ -26,14 +26,10 @@ export function prepareLevelAnnouncement(parts: Dependencies): LevelAnnouncement
     parts.log.warn({}, `cannot prepare for feature level ${level}: ${marked.error.message}`);
     return { level: featureLevel };
   }
-  const tunnelKey = parts.host?.tunnel?.key;
   const fields = parts.features.map(({ announcing }) =>
     announcing?.newerFields?.((needed) => allSupport(parts, needed)),
   );
-  return {
-    ...Object.assign({ level }, ...fields),
-    ...(tunnelKey && allSupport(parts, encryptionLevel) && { tunnelKey }),
-  };
+  return Object.assign({ level }, ...fields);
 }
 
 /** The highest level that one of these features needs now, or 0. */
@@ -42,10 +38,9 @@ export function levelOfFeatures(features: readonly Feature[]): number {
 }
 
 /** The highest level that this node, the replicated set or another member needs. */
-function wantedLevel({ env, features, host, shell }: Dependencies): number {
+function wantedLevel({ env, features, shell }: Dependencies): number {
   const { levels, members } = env.replica;
   let level = Math.max(featureLevel, levels.needed, shell.state.level ?? 0);
-  if (host?.tunnel?.key !== undefined) level = Math.max(level, encryptionLevel);
   level = Math.max(level, levelOfFeatures(features));
   for (const member of members.keys()) level = Math.max(level, levels.of(member));
   return Math.min(level, highestLevel);

@@ -2,7 +2,6 @@
 
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import * as z from 'zod';
-import { answerScanRequest } from '../../migration/migratingMembers.ts';
 import { answerQuery, decode } from '../addresses/addressQueries.ts';
 import { handleLeaveOrder } from '../operations/departures.ts';
 import { handleRevocation } from '../operations/members.ts';
@@ -31,7 +30,7 @@ export function answerRequests(parts: Parts): Tasks['requests'] {
           answerWithoutNames(question) ??
           answerPoolQuestion(parts, question) ??
           answerQuery(parts, question),
-        scan: () => answerScanRequest(parts),
+        scan: async () => parts.features.find((feature) => feature.answerScan)?.answerScan?.(),
         handleOrder: (order) =>
           void (handleRevocation(parts, order) || handleLeaveOrder(parts, order)),
       };

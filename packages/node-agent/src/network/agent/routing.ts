@@ -59,12 +59,12 @@ import { tunnelKeyOf } from '../tunnel/tunnelKey.ts';
 import { clusterKernelInputs } from './kernelInputs.ts';
 import { TunnelTracker } from './runningTunnel.ts';
 import { releaseTunnelAddresses, tunnelAddresses, usedBeforeRemoval } from './tunnelAddresses.ts';
-import type { Routes, Tunnel } from './types.ts';
+import type { Routes } from './types.ts';
 import { Underlay } from './underlay.ts';
 import { cloneEvidenceOf, WireguardSessions } from './wireguardSessions.ts';
 
 interface Dependencies
-  extends Pick<Host, 'options' | 'library' | 'log' | 'env' | 'shell' | 'bootId' | 'state'> {
+  extends Pick<Host, 'options' | 'log' | 'env' | 'shell' | 'bootId' | 'state'> {
   /** The cluster id. */
   readonly network: string;
   readonly transport: Pick<Transport, 'remoteAddresses'>;
@@ -78,11 +78,7 @@ interface Dependencies
  * Starts the loop that keeps the kernel in the desired state, unless this agent manages neither routes nor firewall
  * rules.
  */
-export function openRoutes(deps: Dependencies): {
-  readonly routes: Routes | undefined;
-  readonly routeProblems: () => readonly RouteProblem[];
-  readonly tunnel?: Tunnel;
-} {
+export function openRoutes(deps: Dependencies): Routes | undefined {
   const { options } = deps;
   const managesKernel =
     routeModeOf(options).writesRoutes ||
@@ -90,13 +86,11 @@ export function openRoutes(deps: Dependencies): {
     options.forwarding !== undefined ||
     options.dns !== undefined ||
     scriptState(options.stateDir) !== 'absent';
-  if (!managesKernel || deps.library) return { routes: undefined, routeProblems: () => [] };
+  if (!managesKernel) return undefined;
   // Remove the desired state that the previous agent left in the run directory. Otherwise `up` would confirm the old
   // settings before this agent has applied the new ones.
   publishState(options.runDir ?? defaultRunDir, undefined);
-  const routes = new RouteManager(deps);
-  const { tunnel } = routes;
-  return { routes, routeProblems: () => routes.problems, ...(tunnel && { tunnel }) };
+  return new RouteManager(deps);
 }
 
 class RouteManager implements Routes {

@@ -1,10 +1,15 @@
 /** What a running agent offers of its routes and its tunnel. */
+
 import type { TunnelStatus } from '../../contract/status.ts';
 import type { Route } from '../../support/routeTable.ts';
+import type { RouteProblem } from '../kernel/repair.ts';
 import type { announcedEndpoints } from '../tunnel/endpoint.ts';
 
 /** The loop that keeps routes, the tunnel and firewall rules in the kernel. */
 export interface Routes {
+  readonly tunnel: Tunnel | undefined;
+  /** The reasons why some prefixes got no route when the agent last updated the kernel. */
+  readonly problems: readonly RouteProblem[];
   /** Call it when ownership, pools or a node address have changed. */
   update(): void;
   /** Call it when the reducer has run. */

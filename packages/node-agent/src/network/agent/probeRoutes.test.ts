@@ -5,11 +5,12 @@ import { prefixOf } from '@hedgerow/core/address';
 import { durableKey } from '@hedgerow/core/internal/estate';
 import { Pools } from '@hedgerow/core/internal/membership';
 import { afterEach, expect, it, vi } from 'vitest';
-import type { Host } from '../host.ts';
-import type { ProbeTarget } from '../lan/index.ts';
-import { probeHoldDowns } from './probeHoldDowns.ts';
+import type { Host } from '../../containers/host.ts';
+import type { ProbeTarget } from '../../containers/lan/index.ts';
+import { probeHoldDowns } from '../../containers/tasks/probeHoldDowns.ts';
+import { createProbeRoutes } from './probeRoutes.ts';
 
-vi.mock('../lan/probe.ts', () => ({
+vi.mock('../../containers/lan/probe.ts', () => ({
   filterCorrectlyRouted: async (all: ProbeTarget[]) =>
     all.filter(({ text }) => !['10.2.0.5', '10.3.255.255'].includes(text)),
   probe: async (all: ProbeTarget[]) =>
@@ -19,7 +20,7 @@ vi.mock('../lan/probe.ts', () => ({
       )
       .map(({ text }) => text),
 }));
-vi.mock('../networks/networks.ts', async (original) => ({
+vi.mock('../../containers/networks/networks.ts', async (original) => ({
   ...(await original<object>()),
   interfaceAddresses: async () => [
     { device: 'lo', prefix: prefixOf('10.0.0.0/14'), address: prefixOf('10.0.0.2/32') },
@@ -98,10 +99,10 @@ async function reports(
           return Date.now();
         },
       },
-      routes: { setTemporary: vi.fn() },
+      routing: { probeRoutes: createProbeRoutes({ setTemporary: vi.fn() }) },
       probeExempt,
       log: { info, warn: vi.fn() },
-      options: { routes: 'host-gw' },
+      options: {},
       events: new EventEmitter(),
     } as unknown as Host);
     task.start?.();
@@ -212,10 +213,10 @@ it('the hold-down probe goes via the former owner, even if a checkpoint drops th
         get: (at: number) => entries[at],
       },
     },
-    routes: { setTemporary: vi.fn() },
+    routing: { probeRoutes: createProbeRoutes({ setTemporary: vi.fn() }) },
     probeExempt,
     log: { info, warn: vi.fn() },
-    options: { routes: 'host-gw' },
+    options: {},
     events,
   } as unknown as Host);
   task.start?.();

@@ -1,9 +1,12 @@
 // A simulated cluster whose upgraded nodes announce what the agent's `prepareLevelAnnouncement` returns.
+
 import { ok } from '@hedgerow/core';
 import { allCheckers, Cluster, type SimNode } from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
-import type { Parts } from '../runtime/parts.ts';
-import { prepareLevelAnnouncement } from './optionalLevels.ts';
+import type { Parts } from '../../member/runtime/parts.ts';
+import { prepareLevelAnnouncement } from '../../member/tasks/optionalLevels.ts';
+import { tunnelAnnouncing } from './announcing.ts';
+import type { Tunnel } from './types.ts';
 
 const key = `${'a'.repeat(42)}A=`;
 
@@ -17,10 +20,9 @@ it('a node announces its tunnel key only once all members can read it, and keeps
   const announce = (node: SimNode): void => {
     const { level, ...offered } = prepareLevelAnnouncement({
       env: { replica: node.replica },
-      features: [],
+      features: encrypting.has(node) ? [{ announcing: tunnelAnnouncing({ key } as Tunnel) }] : [],
       shell: { state: node.state },
       state: { store: { markLevel: () => ok(marked.add(node.name)) } },
-      host: { pools: [], tunnel: encrypting.has(node) ? { key } : undefined },
     } as unknown as Parts);
     // The changing address of one node makes checkpoints due.
     const dial = node === second ? [`/dns/host${cluster.nowMs}`] : [];
