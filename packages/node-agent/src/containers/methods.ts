@@ -24,7 +24,7 @@ import { type MethodContext, parseFlags, refuseStopped } from '../member/operati
 import type { Parts } from '../member/runtime/parts.ts';
 import { detach } from '../support/bugs.ts';
 import { checkStrictOptions, type OptionSchemas, optional, required } from '../support/options.ts';
-import { addressOptionSchemas, allocate as allocateOn } from './allocator/allocate.ts';
+import { allocate as allocateOn } from './allocator/allocate.ts';
 import { release as releaseOn } from './allocator/allocations.ts';
 import { type AllocatorContext, nodeHost } from './allocator/context.ts';
 import type { HeldAddress } from './findings.ts';
@@ -32,6 +32,7 @@ import type { Host } from './host.ts';
 import { addressLocation, runLocation } from './locations.ts';
 import { drainAddTimings } from './rundir/addTimings.ts';
 import type { WatchedHost, Watchers } from './watchers.ts';
+import { addressOptionSchemas } from '../support/requestSchemas.ts';
 
 /** Creates the agent's methods for the addresses of containers. A member may get its host while it runs. */
 export function containerMethods(

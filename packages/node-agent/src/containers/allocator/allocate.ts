@@ -38,12 +38,7 @@ import {
   whyNoSpace,
   zoneAdvice,
 } from '@hedgerow/core/internal/claims';
-import type {
-  AddressOptions,
-  Allocation,
-  AllocationRefusal,
-  AllocationRequest,
-} from '../../contract/allocator.ts';
+import type { Allocation, AllocationRefusal, AllocationRequest } from '../../contract/allocator.ts';
 import { nameToLabel } from '../../support/holderNames.ts';
 import {
   checkStrictOptions,
@@ -53,16 +48,10 @@ import {
 } from '../../support/options.ts';
 import { checkFallbackPools, readPoolsWithFallbacks } from '../../support/poolChains.ts';
 import { isSocketListening } from '../../support/sockets.ts';
-import {
-  type AllocatorContext,
-  allocationOf,
-  attachmentOf,
-  openRunDir,
-  poolForRequestedAddress,
-  type RefusedAllocation,
-  refuseWithAdvice,
-} from './context.ts';
+import { type AllocatorContext, attachmentOf, openRunDir, poolForRequestedAddress, type RefusedAllocation, refuseWithAdvice } from './context.ts';
 import { createBlockRequester, sleepOnTicket, type WatchedTicket } from './ticket.ts';
+import { allocationOf } from '../../support/allocationOf.ts';
+import { addressOptionSchemas } from '../../support/requestSchemas.ts';
 
 /**
  * The result of one attempt to allocate. If waiting may help, `pause` says how to sleep before the next attempt, and
@@ -88,13 +77,6 @@ interface ValidatedRequest {
   readonly netns: string;
 }
 
-/** The types of the fields of `AddressOptions`, for validation at run time. */
-export const addressOptionSchemas: OptionSchemas<AddressOptions> = {
-  requested: optional.strings,
-  exclude: optional.strings,
-  waitMs: optional.number,
-  signal: optional.signal,
-};
 const optionSchemas: OptionSchemas<AllocationRequest> = {
   ...addressOptionSchemas,
   attachment: required.stringOrObject,

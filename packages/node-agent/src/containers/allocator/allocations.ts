@@ -45,14 +45,8 @@ import type {
   OpenPoolInfo,
 } from '../../contract/allocator.ts';
 import { checkOptions, checkStrictOptions, optional, required } from '../../support/options.ts';
-import {
-  type AllocatorContext,
-  allocationOf,
-  attachmentOf,
-  openRunDir,
-  poolForRequestedAddress,
-  refuseWithAdvice,
-} from './context.ts';
+import { type AllocatorContext, attachmentOf, openRunDir, poolForRequestedAddress, refuseWithAdvice } from './context.ts';
+import { allocationOf } from '../../support/allocationOf.ts';
 
 type AllocatorResult<T> = Result<T, AllocationRefusal>;
 

@@ -6,8 +6,7 @@
 import { createHash } from 'node:crypto';
 import { geteuid } from 'node:process';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { formatAddress, type Prefix } from '@hedgerow/core/address';
-import { ipEntry } from '@hedgerow/core/internal/book';
+import { type Prefix } from '@hedgerow/core/address';
 import {
   type Attachment,
   checkAttachment,
@@ -21,7 +20,7 @@ import {
   refuseHost,
   withoutFence,
 } from '@hedgerow/core/internal/claims';
-import type { Allocation, AllocationRefusal, AttachmentId } from '../../contract/allocator.ts';
+import type { AllocationRefusal, AttachmentId } from '../../contract/allocator.ts';
 import { checkHolderName } from '../../support/holderNames.ts';
 import { nodeFiles } from '../rundir/nodeFiles.ts';
 import { readBootId, readUptimeSeconds } from '../rundir/prepareRoot.ts';
@@ -96,12 +95,6 @@ export function attachmentOf(
     containerId: `sha256-${createHash('sha256').update(name).digest('hex')}`,
     ifname,
   });
-}
-
-/** Formats an allocated address for the caller. */
-export function allocationOf(pool: OpenPool, address: Parameters<typeof ipEntry>[1]): Allocation {
-  const { address: cidr, gateway } = ipEntry(pool, address);
-  return { address: formatAddress(address), cidr, gateway, pool: pool.name };
 }
 
 /** Stands in for the user id on platforms that have none. No other user can have written the run directory there. */

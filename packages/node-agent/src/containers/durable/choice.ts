@@ -15,8 +15,8 @@ import type { DurableMethods, DurableRequest } from '../../contract/durable.ts';
 import type { Parts } from '../../member/runtime/parts.ts';
 import { checkStrictOptions } from '../../support/options.ts';
 import { checkFallbackPools, readPoolsWithFallbacks } from '../../support/poolChains.ts';
-import { durableRequestSchemas } from './methods.ts';
 import type { DurableAddresses } from '../rundir/durable.ts';
+import { durableRequestSchemas } from '../../support/requestSchemas.ts';
 
 type Dependencies = Pick<Parts, 'env' | 'options'> & { readonly durable: DurableAddresses };
 type DurableOutcome = ReturnType<DurableMethods['allocateDurable']>;

@@ -26,19 +26,14 @@ import type {
 import { refuseStopped } from '../../member/operations/guard.ts';
 import type { Parts } from '../../member/runtime/parts.ts';
 import { checkHolderName, nameToLabel } from '../../support/holderNames.ts';
-import {
-  checkStrictOptions,
-  type OptionSchemas,
-  optional,
-  required,
-} from '../../support/options.ts';
+import { checkStrictOptions } from '../../support/options.ts';
 import { eachInTurns } from '../../support/turns.ts';
-import { addressOptionSchemas } from '../allocator/allocate.ts';
-import { allocationOf } from '../allocator/context.ts';
 import { addressLocation } from '../locations.ts';
 import { type ClaimDeps, claimAddress } from './claim.ts';
 import type { DurableAddresses } from '../rundir/durable.ts';
 import type { DurableTask } from './task.ts';
+import { allocationOf } from '../../support/allocationOf.ts';
+import { durableRequestSchemas, durableSelectorSchemas } from '../../support/requestSchemas.ts';
 
 type Dependencies = ClaimDeps &
   Pick<Parts, 'departures' | 'env' | 'shell'> & {
@@ -65,22 +60,6 @@ interface NameInPool {
   readonly requested: readonly string[];
 }
 
-/** The types of the fields of `DurableRequest`, for validation at run time. */
-export const durableRequestSchemas: OptionSchemas<DurableRequest> = {
-  ...addressOptionSchemas,
-  name: required.string,
-  pools: required.strings,
-  fallbackPools: optional.object,
-  adopt: optional.boolean,
-  value: optional.value,
-};
-/** The types of the fields of a selector. */
-export const durableSelectorSchemas: OptionSchemas<DurableSelector> = {
-  name: optional.string,
-  pools: optional.strings,
-  address: optional.string,
-  signal: optional.signal,
-};
 
 const notReadyMessage =
   'This host has not confirmed what it owns, or cannot reach a quorum of its guardians. Nothing was changed. "hedgerow status" shows why.';

@@ -9,8 +9,8 @@ import type { CommandSpec } from '../../cli/commands/types.ts';
 import { collectRepeatedFlag } from '../../cli/options.ts';
 import { nodeHost } from '../../containers/allocator/context.ts';
 import type { DurableAllocation } from '../../contract/durable.ts';
-import { blockAvailability } from '../../runtimes/restart/retry.ts';
 import { isSocketListening } from '../../support/sockets.ts';
+import { blockAvailability } from '../../containers/blockAvailability.ts';
 
 /**
  * The refusal of a durable name with U+FFFD. Node replaces invalid bytes in arguments with that character, so different

@@ -2,7 +2,6 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatAddress, parseAddress } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/internal/pool';
-import { durableRequestSchemas, durableSelectorSchemas } from '../../containers/durable/methods.ts';
 import type {
   DurableAllocation,
   DurableList,
@@ -27,6 +26,7 @@ import {
 } from './methods.ts';
 import { updateDurableOnly } from './sharedUpdate.ts';
 import { containerPools } from './containerPools.ts';
+import { durableRequestSchemas, durableSelectorSchemas } from '../../support/requestSchemas.ts';
 
 type Dependencies = Pick<Parts, 'audience' | 'blocks' | 'env' | 'shell' | 'features'>;
 type DurableOutcome = Promise<Result<readonly DurableAllocation[]>>;

@@ -16,7 +16,6 @@ import {
   type NameTableReader,
 } from '@hedgerow/core/internal/nameLog';
 import type { Pool } from '@hedgerow/core/internal/pool';
-import { allocationOf } from '../../containers/allocator/context.ts';
 import type {
   DurableAllocation,
   DurableList,
@@ -30,6 +29,7 @@ import { eachInTurns } from '../../support/turns.ts';
 import { defaultWaitMs, type WaitOptions } from './nameLog.ts';
 import { awaitValueSupport, checkValueSupport } from './valueLevel.ts';
 import { sharedNamesOf } from '../state.ts';
+import { allocationOf } from '../../support/allocationOf.ts';
 
 type Dependencies = Pick<Parts, 'audience' | 'env' | 'features'>;
 type DurableOutcome = Promise<Result<readonly DurableAllocation[]>>;

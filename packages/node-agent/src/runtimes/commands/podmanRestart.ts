@@ -9,9 +9,10 @@ import {
   findWaitingContainers,
   startWaitingContainers,
 } from '../restart/podman.ts';
-import { blockAvailability, Retry, retryTickMs } from '../restart/retry.ts';
+import { Retry, retryTickMs } from '../restart/retry.ts';
 import { readInterruptedRuns, writeInterruptedRuns } from '../restart/shutdownRecord.ts';
 import { StartLog } from '../restart/startLog.ts';
+import { blockAvailability } from '../../containers/blockAvailability.ts';
 
 const exec: Exec = async (program, ...args) => {
   const { error, stdout, stderr } = await runProgram(program, args, { timeout: 300_000 });

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result } from '@hedgerow/core';
 import { openAllocator } from '../../containers/allocator/index.ts';
 import type { Log } from '../../member/index.ts';
-import { blockAvailability, Retry, retryTickMs } from '../restart/retry.ts';
+import { Retry, retryTickMs } from '../restart/retry.ts';
 import { StartLog } from '../restart/startLog.ts';
 import { type DriverState, networkName, releaseAddress, requestAddress } from './addresses.ts';
 import { RestrictedNetworkWatcher } from './closedNetworks.ts';
@@ -20,6 +20,7 @@ import type { RequestBody } from './requestBody.ts';
 import { openReservations } from './reservations.ts';
 import { createCallServer, isSocketActivated, listen } from './serve.ts';
 import { SubnetList } from './subnets.ts';
+import { blockAvailability } from '../../containers/blockAvailability.ts';
 
 /** The driver's paths and timing. */
 export interface DriverOptions {

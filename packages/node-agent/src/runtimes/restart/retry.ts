@@ -1,20 +1,5 @@
 /** Decides when to try again to start the containers that got no address. Docker and Podman try only once. */
-import { readAgent, usableBlocksOf } from '@hedgerow/core/internal/claims';
-import { nodeHost, openRunDir } from '../../containers/allocator/context.ts';
-
-/** The blocks that this node allocates from: none, only its offline blocks, or all. */
-export type BlockAvailability = 'none' | 'offline' | 'all';
-
-/** Returns which blocks this node can allocate from. It reads the run directory, so it needs no running agent. */
-export function blockAvailability(runDir: string): BlockAvailability {
-  const runPaths = openRunDir({ host: nodeHost, root: runDir, network: '' });
-  if (!runPaths.ok) return 'none';
-  const agent = readAgent(nodeHost, runPaths.value);
-  if (!agent.ok || !agent.value?.wasReady) return 'none';
-  const usable = usableBlocksOf(nodeHost, agent.value);
-  if (!usable.ok) return 'none';
-  return agent.value.isOffline || usable.value !== undefined ? 'offline' : 'all';
-}
+import type { BlockAvailability } from '../../containers/blockAvailability.ts';
 
 /** The interval between calls of `Retry.tick`, in milliseconds. */
 export const retryTickMs = 1_000;
