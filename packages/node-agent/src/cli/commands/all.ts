@@ -1,8 +1,8 @@
 import { addressCommands } from '../../containers/commands/addresses.ts';
+import { durableCommands } from '../../containers/commands/durable.ts';
 import { acceptLoss } from '../../containers/commands/runDir.ts';
 import { namesCommand } from '../../dns/commands/names.ts';
 import { dns } from '../../dns/commands/serve.ts';
-import { durableCommands } from '../../ipam/commands/durable.ts';
 import { durableFileCommands } from '../../ipam/commands/durableFiles.ts';
 import { controller } from '../../kubernetes/commands/controller.ts';
 import { kubernetesCommands } from '../../kubernetes/commands/kubernetes.ts';

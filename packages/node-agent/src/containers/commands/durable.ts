@@ -7,10 +7,10 @@ import { callAgent } from '../../api/index.ts';
 import { printAnswer } from '../../cli/agentCalls.ts';
 import type { CommandSpec } from '../../cli/commands/types.ts';
 import { collectRepeatedFlag } from '../../cli/options.ts';
-import { nodeHost } from '../../containers/allocator/context.ts';
 import type { DurableAllocation } from '../../contract/durable.ts';
 import { isSocketListening } from '../../support/sockets.ts';
-import { blockAvailability } from '../../containers/blockAvailability.ts';
+import { nodeHost } from '../allocator/context.ts';
+import { blockAvailability } from '../blockAvailability.ts';
 
 /**
  * The refusal of a durable name with U+FFFD. Node replaces invalid bytes in arguments with that character, so different
