@@ -5,12 +5,12 @@ import { defaultRunDir } from '@hedgerow/core/internal/claims';
 import type { Input } from '@hedgerow/core/internal/cluster';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Log } from '../contract/log.ts';
+import { effectiveCooldownMs } from '../member/addresses/cooldown.ts';
 import type { Parts } from '../member/runtime/parts.ts';
 import { rangePools } from '../member/runtime/poolKinds.ts';
 import type { Shell } from '../member/runtime/shell.ts';
 import { reportBug } from '../support/bugs.ts';
 import { openFindings } from './findings.ts';
-import { effectiveCooldownMs } from './locations.ts';
 import { createPoolFiles, publicationsOf } from './poolFiles.ts';
 import {
   createRunDirectory,
@@ -33,9 +33,7 @@ export async function assembleHost(
   const pools = (): readonly Pool[] => rangePools(base);
   // Inspect the host before plugins can allocate, or a pool on the LAN could allocate this host's own address.
   const findings = await openFindings(state, log, bootId);
-  const files = publicationsOf({ ...base, pools: pools(), host: { findings } }).map(
-    ({ file }) => file,
-  );
+  const files = publicationsOf({ ...base, pools: pools(), findings }).map(({ file }) => file);
   const runDirectory = openRunDirectory({ ...base, durable }, bootId, files, (reuse) =>
     watchers.kernel.check(reuse),
   );

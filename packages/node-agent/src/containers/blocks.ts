@@ -5,13 +5,14 @@ import type { Cidr } from '@hedgerow/core/address';
 import type { BlockStock } from '@hedgerow/core/internal/claims';
 import { type BlockUsage, stillUsed } from '@hedgerow/core/internal/cluster';
 import type { Pool } from '@hedgerow/core/internal/pool';
+import { type LocalAllocations, noAllocations } from '../member/addresses/localAllocations.ts';
 import type { BlockUser } from '../member/feature.ts';
 import type { Parts } from '../member/runtime/parts.ts';
 import type { BlockEffect } from '../member/runtime/tasks.ts';
 import type { MemberKind } from '../member/transport/index.ts';
 import { isNeverHost } from './bootId.ts';
-import type { WatchedHost } from './watchers.ts';
 import type { DurableAddresses } from './rundir/durable.ts';
+import type { WatchedHost } from './watchers.ts';
 
 const unpublishedFenceText =
   'the migration fence must first be written to the run directory, which is not writable';
@@ -40,6 +41,10 @@ export class ContainerBlocks implements BlockUser {
 
   get kind(): MemberKind {
     return this.#host() ? 'host' : 'replica';
+  }
+
+  get allocations(): LocalAllocations {
+    return this.#host()?.watchers.allocations ?? noAllocations;
   }
 
   scan(mayReuse?: boolean): Promise<void> | undefined {

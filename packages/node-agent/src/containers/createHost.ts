@@ -4,7 +4,7 @@ import type { Result } from '@hedgerow/core';
 import type { FeatureTasks } from '../member/feature.ts';
 import type { Parts } from '../member/runtime/parts.ts';
 import { assembleHost } from './assembleHost.ts';
-import { scanAddresses } from './leaks/index.ts';
+import { hostAllocations } from './localAllocations.ts';
 import type { DurableAddresses } from './rundir/durable.ts';
 import { logAllocations } from './tasks/logAllocations.ts';
 import { createOwnerHints } from './tasks/ownerHints.ts';
@@ -42,7 +42,7 @@ function createWatchers(parts: WatchedHost): Watchers {
       },
       onDuplicates: () => statusPublisher.publishSoon(),
     }),
-    scanAddresses,
+    allocations: hostAllocations(parts),
     order: () => hostOrder(parts),
   };
 }

@@ -1,10 +1,9 @@
-/** Where the run directory keeps an address, and for how long after its release. */
+/** Where the run directory keeps an address. */
 
 import type { Address } from '@hedgerow/core/address';
-import { blockOf, bookPool, defaultRestMs } from '@hedgerow/core/internal/book';
+import { blockOf, bookPool } from '@hedgerow/core/internal/book';
 import { defaultRunDir, type RunPlace, runPlace } from '@hedgerow/core/internal/claims';
 import type { Pool } from '@hedgerow/core/internal/pool';
-import type { AgentOptions } from '../contract/agent.ts';
 import type { Host } from './host.ts';
 import type { AddressInBlock } from './rundir/index.ts';
 
@@ -13,11 +12,6 @@ export function runLocation({ options, bootId }: Pick<Host, 'options' | 'bootId'
   const place = runPlace(options.runDir ?? defaultRunDir, bootId);
   if (place === undefined) throw new Error('the agent runs without a boot id');
   return place;
-}
-
-/** The cooldown: the pool's if it sets one, otherwise the agent's. Milliseconds. */
-export function effectiveCooldownMs(options: AgentOptions, pool?: Pool): number {
-  return pool?.restMs ?? options.restMs ?? defaultRestMs;
 }
 
 /** Where the run directory keeps an address of the pool. */

@@ -44,9 +44,6 @@ function published(spec: string, found: Found): string {
         fences: { of: () => new Map([['p', fence]]) },
       },
     },
-    get host() {
-      return this;
-    },
     findings: {
       readAddresses: () => undefined,
       addresses: own.map(addressOf),

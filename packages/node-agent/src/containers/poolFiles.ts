@@ -43,7 +43,7 @@ export interface PoolPublication {
 
 /** Creates the writer of the pool files. Creating it writes nothing. */
 export function createPoolFiles(
-  sources: () => PoolSources & Pick<Host, 'findings' | 'runDirectory'>,
+  sources: () => Pick<Host, keyof PoolSources | 'runDirectory'>,
 ): PoolFiles {
   let [isComplete, isFencePublished] = [false, true];
   /** The withheld and held addresses that were last reported to the reducer, by pool name. */
@@ -100,9 +100,9 @@ function withAdoptions(
 }
 
 /** Reads this host's addresses again, and computes what plugins and the reducer must know about each pool. */
-export function publicationsOf(sources: PoolSources): readonly PoolPublication[] {
-  const { pools, host, shell, options } = sources;
-  host?.findings.readAddresses();
+export function publicationsOf(sources: Pick<Host, keyof PoolSources>): readonly PoolPublication[] {
+  const { pools, findings, shell, options } = sources;
+  findings.readAddresses();
   const blocks = shell.state.register.value.estate.holdings
     .filter(({ use }) => use === 'committed')
     .map(({ prefix }) => prefixOf(prefix));
@@ -116,7 +116,7 @@ export function publicationsOf(sources: PoolSources): readonly PoolPublication[]
     );
     // A range ends when its host leaves, whatever its bridges have.
     const gateways =
-      host && !shell.state.isLeaving ? gatewaysOnBridges(pool, host.findings.localNetwork) : [];
+      shell.state.isLeaving ? [] : gatewaysOnBridges(pool, findings.localNetwork);
     return { ...publication, held: [...held, ...gateways] };
   });
 }

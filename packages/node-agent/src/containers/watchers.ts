@@ -1,7 +1,7 @@
 /** The tasks of a host that other code calls. */
+import type { LocalAllocations } from '../member/addresses/localAllocations.ts';
 import type { FeatureTasks } from '../member/feature.ts';
 import type { Host } from './host.ts';
-import type { AddressScan } from './leaks/index.ts';
 import type { OwnerHints } from './tasks/ownerHints.ts';
 import type { StickyNameWatch } from './tasks/stickyNames.ts';
 import type { NetworkWatch } from './tasks/watchHost.ts';
@@ -15,8 +15,7 @@ export interface Watchers {
   readonly lan: LanWatch;
   readonly names: StickyNameWatch;
   readonly networks: NetworkWatch;
-  /** Reads the addresses in the other network namespaces of this machine. */
-  scanAddresses(): Promise<AddressScan>;
+  readonly allocations: LocalAllocations;
   /** Creates the host's remaining tasks, and orders all but `kernel`. */
   order(): Required<FeatureTasks>;
 }

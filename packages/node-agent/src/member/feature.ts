@@ -27,6 +27,8 @@ import type { DurablePoolViews } from './addresses/durablePoolViews.ts';
 import type { BlockEffect, Task } from './runtime/tasks.ts';
 import type { MemberKind } from './transport/types.ts';
 import type { Vote } from './vote.ts';
+import { type LocalAllocations, noAllocations } from './addresses/localAllocations.ts';
+
 
 /** Something that runs on a member. */
 export interface Feature {
@@ -157,6 +159,7 @@ export interface BlockUser {
   readonly kind: MemberKind;
   /** True if a program in this process waits for the blocks. The member then dials and announces sooner, and reports its status later. */
   readonly isAwaited?: boolean;
+  readonly allocations: LocalAllocations;
   /** The durable addresses in the member's blocks, if this feature allocates any. */
   readonly durable?: DurableBindings;
   /** Replaces the member's own rules for the pools that are added or changed on it. */
@@ -207,6 +210,7 @@ export interface PoolRules {
 
 /** Opens no block, and has no allocators. */
 export const noBlockUser: BlockUser = {
+  allocations: noAllocations,
   pools: () => [],
   hasExpired: () => false,
   kind: 'replica',

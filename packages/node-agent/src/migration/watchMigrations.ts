@@ -7,7 +7,8 @@ import {
   addressesOfHost,
   netnsPathByLiveAddress,
 } from '../containers/leaks/index.ts';
-import { effectiveCooldownMs, runLocation } from '../containers/locations.ts';
+import { runLocation } from '../containers/locations.ts';
+import { effectiveCooldownMs } from '../member/addresses/cooldown.ts';
 import type { Task } from '../member/runtime/tasks.ts';
 import { intervalTask, skipIfRunning } from '../member/tasks/schedule.ts';
 import {

@@ -6,6 +6,7 @@ import { rangePools } from '../member/runtime/poolKinds.ts';
 import type { FeatureSpec } from '../member/startMember.ts';
 import { peerAnnouncing } from './announcing.ts';
 import { KindWatcher } from './kindWatcher.ts';
+import { rangeAllocations } from './localAllocations.ts';
 import { checkJoinerKind, checkPoolFitsKinds } from './mixedKinds.ts';
 import { omittedHostWarnings, watchOmittedHosts } from './omittedHosts.ts';
 import { OwnRanges } from './ownRanges.ts';
@@ -34,6 +35,7 @@ function rangesFeature(own: OwnRanges, kinds: KindWatcher): Feature {
       kind: 'peer',
       isAwaited: true,
       isSyncedLater: (marks) => own.isSyncedLater(marks),
+      allocations: rangeAllocations(own),
       poolRules: rangePoolRules,
       perform(effect) {
         const { pool, prefix } = effect;

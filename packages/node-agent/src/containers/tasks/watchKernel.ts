@@ -48,7 +48,7 @@ const [pauseFactor, maxReuseMs] = [4, 1_000];
 /** The most addresses to hold. Any process with its own network namespace can give itself any number of them. */
 const maxHeldAddresses = 1_024;
 
-type Dependencies = PoolSources &
+type Dependencies = Omit<PoolSources, 'findings'> &
   Pick<Host, 'findings' | 'poolFiles' | 'state' | 'bootId' | 'failedChecks' | 'log' | 'reports'>;
 
 /** The state of the task that tracks held addresses. */

@@ -37,7 +37,7 @@ const scanIntervalMs = 1_000;
  */
 const maxBlockOpenDelayMs = 1_000;
 
-type Dependencies = PoolSources &
+type Dependencies = Omit<PoolSources, 'findings'> &
   Pick<
     Host,
     | 'findings'

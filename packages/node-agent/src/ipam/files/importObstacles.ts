@@ -1,17 +1,17 @@
 /** Predicts which new addresses of an import would be refused. It changes nothing, so another caller may still get an address first. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatPrefix } from '@hedgerow/core/address';
+import { blockOf, bookPool } from '@hedgerow/core/internal/book';
 import { durableId } from '@hedgerow/core/internal/claims';
 import { maxHoldings } from '@hedgerow/core/internal/cluster';
 import { containing, durableKey, maxDurableAddresses } from '@hedgerow/core/internal/estate';
 import { maxNames } from '@hedgerow/core/internal/nameLog';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { servesZone } from '@hedgerow/core/internal/pool';
-import { addressLocation } from '../../containers/locations.ts';
 import { missingMemberText } from '../../contract/clusterTexts.ts';
 import type { ClusterAddress, ClusterViewMethods } from '../../contract/clusterView.ts';
 import type { DurableConflict, DurableImportOptions } from '../../contract/durableFiles.ts';
-import { unavailableOnNode } from '../../member/addresses/localPools.ts';
+import { unavailableOnMember } from '../../member/addresses/localPools.ts';
 import type { UnavailablePrefix } from '../../member/addresses/unavailable.ts';
 import type { Parts } from '../../member/runtime/parts.ts';
 import { durablePools } from '../../member/runtime/poolKinds.ts';
@@ -19,8 +19,8 @@ import { nameOrId } from '../../support/text.ts';
 import { eachInTurns } from '../../support/turns.ts';
 import { whyNotImportable, whyUnavailable } from '../names/adoption.ts';
 import { awaitValueSupport, checkValueSupport } from '../names/valueLevel.ts';
-import { conflictOf, type ImportAddition } from './importPlan.ts';
 import { sharedNamesOf } from '../state.ts';
+import { conflictOf, type ImportAddition } from './importPlan.ts';
 
 /** The agent's methods that show what other members do with their blocks. */
 export type ClusterQueries = Pick<
@@ -51,7 +51,7 @@ export async function findObstacles(
   const unavailable = new Map<Pool, readonly UnavailablePrefix[]>();
   await eachInTurns(additions, (addition) => {
     const { pool } = addition;
-    const prefixes = unavailable.get(pool) ?? unavailableOnNode(parts, pool);
+    const prefixes = unavailable.get(pool) ?? unavailableOnMember(parts, pool);
     unavailable.set(pool, prefixes);
     const reason = localObstacle(context, addition, prefixes);
     if (reason !== undefined) conflicts.push(conflictOf(addition, reason));
@@ -79,7 +79,7 @@ async function checkCapacity(
   const ordinaryAdditions = additions.filter(({ pool }) => !pool.durable);
   const blocks = new Set(parts.blocks.durable?.blocks.keys());
   await eachInTurns(ordinaryAdditions, ({ pool, parsed }) =>
-    blocks.add(formatPrefix(addressLocation(pool, parsed).block)),
+    blocks.add(formatPrefix(blockOf(bookPool(pool), parsed))),
   );
   const total = (parts.blocks.durable?.bound.size ?? 0) + ordinaryAdditions.length;
   if (ordinaryAdditions.length > 0 && (total > maxDurableAddresses || blocks.size >= maxHoldings))
@@ -101,7 +101,7 @@ function localObstacle(
   if (pool.durable && pool.disabled && !checkValueSupport(parts).ok)
     return `pool ${pool.name} is disabled; enable it for the import`;
   if (pool.durable) return whyNotImportable(pool, parsed, options.adopt === true);
-  const holder = parts.host?.runDirectory.holder(addressLocation(pool, parsed));
+  const holder = parts.blocks.allocations.machine?.holderOf(pool, parsed);
   if (holder === undefined)
     return whyUnavailable(pool, unavailable, parsed, options.adopt === true);
   if (holder.container === durableId({ key: durableKey(name), pool: pool.name })) return undefined;
@@ -110,7 +110,7 @@ function localObstacle(
 
 function needsGrant({ shell }: Parts, { pool, parsed }: ImportAddition): boolean {
   const { holdings } = shell.state.register.value.estate;
-  return !pool.durable && !containing(holdings, pool.name, addressLocation(pool, parsed).block);
+  return !pool.durable && !containing(holdings, pool.name, blockOf(bookPool(pool), parsed));
 }
 
 /** Checks addresses in the blocks of other nodes. An owner grants only a block in which no address is in use. */
@@ -125,7 +125,7 @@ async function remoteObstacles(
   for (const addition of additions) {
     if (context.options.signal?.aborted) return abortedRefusal;
     const { address, pool, parsed } = addition;
-    const block = formatPrefix(addressLocation(pool, parsed).block);
+    const block = formatPrefix(blockOf(bookPool(pool), parsed));
     if (!reasons.has(block))
       reasons.set(
         block,

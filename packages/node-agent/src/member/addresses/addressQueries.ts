@@ -20,19 +20,16 @@ import { matchesName } from '../../support/addresses.ts';
 import { nextTurn, runInTurns } from '../../support/turns.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { isUnconnectedByDesign, unreachableMembers } from '../status/peers.ts';
-import { listLocalAddresses, showAddress } from './addressViews.ts';
-import { type Counts, localTotals } from './localTotals.ts';
+import { showAddress } from './addressViews.ts';
+import type { Counts } from './localTotals.ts';
 
 /** The parts that asking and answering a query use. */
 export type QueryParts = Pick<
   Parts,
   | 'blocks'
   | 'env'
-  | 'host'
   | 'audience'
-  | 'ranges'
   | 'options'
-  | 'pools'
   | 'features'
   | 'shell'
   | 'transport'
@@ -199,7 +196,7 @@ export async function answerQuery(
 ): Promise<Uint8Array | undefined> {
   const question = decode(querySchema, bytes);
   if (question === undefined) return undefined;
-  if (question.type === 'totals') return encode(await runInTurns(localTotals(parts)));
+  if (question.type === 'totals') return encode(await runInTurns(parts.blocks.allocations.totals()));
   if (question.type === 'live') return encode(await localLiveAddresses(parts, question.prefixes));
   if (question.type === 'list') {
     const page = await localAddressPage(parts, question.name, question.after);
@@ -214,19 +211,19 @@ async function localLiveAddresses(
   parts: QueryParts,
   prefixes: readonly Cidr[],
 ): Promise<RepliesByQuery['live']> {
-  const { host } = parts;
-  if (host === undefined) return { rows: [] };
-  const scan = await host.watchers.scanAddresses();
+  const { allocations } = parts.blocks;
+  if (allocations.machine === undefined) return { rows: [] };
+  const scan = await allocations.machine.scan();
   const wanted = prefixes.map(prefixOf);
   const found = scan.addresses.filter(({ address }) =>
     wanted.some((each) => contains(each, address)),
   );
-  const local = found.length === 0 ? [] : await listLocalAddresses(parts);
+  const local = found.length === 0 ? [] : await allocations.list();
   const allocated = new Set(local.map(({ address }) => address));
   const rows = found
-    .map(({ text, path, process }) => ({
+    .map(({ text, namespace }) => ({
       address: text,
-      namespace: (path ?? `process ${process}`).slice(-maxNamespaceLength),
+      namespace: namespace.slice(-maxNamespaceLength),
       isAllocated: allocated.has(text),
     }))
     .sort((a, b) => Number(a.isAllocated) - Number(b.isAllocated))
@@ -243,7 +240,7 @@ async function localAddressPage(
 ): Promise<RepliesByQuery['list']> {
   const start = after === undefined ? undefined : must(parseAddress(after));
   const scannedAddresses: Address[] = [];
-  const allocations = await listLocalAddresses(parts, (_, prefix) => {
+  const allocations = await parts.blocks.allocations.list((_, prefix) => {
     const last = scannedAddresses.at(-1);
     // Count a single-address block only once, although this filter sees it both as a block and as an address.
     if (last && compareAddress(last, prefix) === 0) return true;

@@ -2,6 +2,7 @@
 import { must } from '@hedgerow/core';
 import { expect, test } from 'vitest';
 import type { AddressPage, ClusterViewMethods } from '../../contract/clusterView.ts';
+import { noBlockUser } from '../feature.ts';
 import { createMethodContext } from '../operations/guard.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { answerQuery } from './addressQueries.ts';
@@ -30,7 +31,7 @@ function viewOf(
   const pool = { name: 'p', prefix: '10.0.0.0/16', blockLength: 28, subnet: 'pool' };
   const pools = { current: new Map([['p', pool]]) };
   const parts = {
-    pools: [pool],
+    blocks: { ...noBlockUser, pools: () => [pool] },
     shell: { state: { member: 'self', peers: each({ connected: true }) } },
     env: {
       replica: {

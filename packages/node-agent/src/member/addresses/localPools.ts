@@ -6,20 +6,34 @@ import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { MemberBody } from '@hedgerow/core/internal/entries';
 import type { Holding } from '@hedgerow/core/internal/estate';
 import type { Pool } from '@hedgerow/core/internal/pool';
-import type { Host } from '../../containers/host.ts';
 import { announcedAddressesInPool } from '../machine/poolAddresses.ts';
 import type { Parts } from '../runtime/parts.ts';
+import type { MachineFindings } from './localAllocations.ts';
 import { prefixesWithCause, type UnavailablePrefix, unavailablePrefixes } from './unavailable.ts';
 
 /** The parts that know why an address is unavailable. */
-export type PoolSources = Pick<Parts, 'pools' | 'env' | 'shell' | 'options'> & {
-  readonly host?: Pick<Host, 'findings'> | undefined;
+export type PoolSources = Pick<Parts, 'env' | 'shell' | 'options'> & {
+  /** The pools that are used on this machine. */
+  readonly pools: readonly Pool[];
+  readonly findings: MachineFindings | undefined;
 };
+
+/** The parts of a member from which `unavailableOnMember` takes its `PoolSources`. */
+export type MemberSources = Pick<Parts, 'blocks' | 'env' | 'shell' | 'options'>;
+
+/** `unavailableOnNode`, with the findings of the feature that uses the member's blocks. */
+export function unavailableOnMember(
+  { blocks, env, shell, options }: MemberSources,
+  pool: Pool,
+): readonly UnavailablePrefix[] {
+  const { machine } = blocks.allocations;
+  const pools = machine ? blocks.pools() : [];
+  return unavailableOnNode({ env, shell, options, pools, findings: machine?.findings }, pool);
+}
 
 /** The unavailable prefixes of a pool on this node. It reads only memory. */
 export function unavailableOnNode(sources: PoolSources, pool: Pool): readonly UnavailablePrefix[] {
-  const { env, shell, options } = sources;
-  const findings = sources.host?.findings;
+  const { env, shell, options, findings } = sources;
   const { member: self, register, quarantined } = shell.state;
   const holdings = register.value.estate.holdings
     .filter((holding) => holding.pool === pool.name)
@@ -59,7 +73,7 @@ export function isBlockClosed(
  * machines for containers.
  */
 export function withHostsExcluded(sources: PoolSources, pools: readonly Pool[]): readonly Pool[] {
-  sources.host?.findings.readAddresses();
+  sources.findings?.readAddresses();
   return pools.map((pool) =>
     withExclusions(
       pool,
@@ -90,7 +104,7 @@ const hostsCache = new WeakMap<
 export function hostsInPools({
   pools,
   env: { replica },
-}: Pick<Parts, 'pools' | 'env'>): MemberHostAddresses {
+}: Pick<PoolSources, 'pools' | 'env'>): MemberHostAddresses {
   const { members, memberChanges, checkpoint } = replica;
   const cacheKey = [checkpoint?.id, memberChanges, ...pools.map(({ prefix }) => prefix)].join(' ');
   const cached = hostsCache.get(replica);

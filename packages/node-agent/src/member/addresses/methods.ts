@@ -3,8 +3,7 @@ import type { AddressMethods } from '../../contract/addresses.ts';
 import { required } from '../../support/options.ts';
 import { runInTurns } from '../../support/turns.ts';
 import type { MethodContext } from '../operations/guard.ts';
-import { listLocalAddresses, showAddress, showBlock } from './addressViews.ts';
-import { poolCounts } from './localTotals.ts';
+import { showAddress, showBlock } from './addressViews.ts';
 import { durablePoolViews } from './durablePoolViews.ts';
 
 /** The methods for addresses that every member has. */
@@ -16,9 +15,9 @@ export type AddressReportMethods = Pick<
 /** Creates the agent's methods that report on addresses. */
 export function addressReportMethods({ parts, guard }: MethodContext): AddressReportMethods {
   return {
-    listAddresses: () => listLocalAddresses(parts),
+    listAddresses: () => parts.blocks.allocations.list(),
     poolCounts: async () => [
-      ...(await runInTurns(poolCounts(parts))),
+      ...(await runInTurns(parts.blocks.allocations.poolCounts())),
       ...(await durablePoolViews(parts).counts()),
     ],
     showAddress: guard(showAddress, { address: required.string }),

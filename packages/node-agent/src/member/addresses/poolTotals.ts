@@ -7,11 +7,11 @@ import type { Pool } from '@hedgerow/core/internal/pool';
 import type { MissingMember, PoolTotals } from '../../contract/clusterView.ts';
 import { runInTurns, type Steps } from '../../support/turns.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { allPools, blockPools } from '../runtime/poolKinds.ts';
+import { allPools } from '../runtime/poolKinds.ts';
 import { namedMember } from '../status/peers.ts';
 import { queryMember, type RepliesByQuery } from './addressQueries.ts';
-import { addressStates, zeroCounts } from './localTotals.ts';
 import { durablePoolViews } from './durablePoolViews.ts';
+import { addressStates, zeroCounts } from './localTotals.ts';
 
 type ReplyCache = Map<
   MemberId,
@@ -29,7 +29,9 @@ export function createTotalsPoller(parts: Parts): () => Promise<readonly PoolTot
   let polling: Promise<void> | undefined;
   async function poll(): Promise<void> {
     const { view } = parts.env.replica;
-    const owners = new Set(blockPools(parts).flatMap(({ name }) => [...view.shares(name).keys()]));
+    const owners = new Set(
+      parts.blocks.pools().flatMap(({ name }) => [...view.shares(name).keys()]),
+    );
     const oldestMs = performance.now() - (owners.size > largeClusterSize ? owners.size * 500 : 0);
     for (const [member, { atMs, reply }] of replyCache)
       if (atMs <= oldestMs || typeof reply === 'string') replyCache.delete(member);

@@ -1,5 +1,6 @@
 import { EventEmitter } from 'node:events';
 import { afterEach, expect, it, vi } from 'vitest';
+import { noBlockUser } from '../feature.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { watchDuplicates } from './watchDuplicates.ts';
 
@@ -35,9 +36,8 @@ function nodeBeside(answers: Record<string, Answers>, removed = '') {
   const parts = {
     env: { replica },
     events: new EventEmitter(),
-    pools: [],
+    blocks: noBlockUser,
     reports: {},
-    runDirectory: { listAddresses: async () => [] },
     shell: { state: { member: 'a', peers: members, tuning: { heartbeatMs: 60_000 } } },
     transport: { query, connected: () => names },
   } as unknown as Parts;

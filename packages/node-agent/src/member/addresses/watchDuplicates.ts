@@ -100,7 +100,11 @@ function departedAllocations(
   { departed, missing }: AllocationListing,
   before: AllocationListing['departed'],
 ): AllocationListing['departed'] {
-  if (!parts.host || parts.env.replica.registers.isGone(parts.shell.state.member)) return [];
+  if (
+    !parts.blocks.allocations.machine ||
+    parts.env.replica.registers.isGone(parts.shell.state.member)
+  )
+    return [];
   const silentMembers = connectedDepartedMembers(parts).filter((member) =>
     missing.some((each) => each.member === member),
   );
@@ -117,7 +121,8 @@ function connectedDepartedMembers({ transport, env }: Dependencies): readonly Me
 /** On a removed host: the members that now own its addresses. In a large cluster, it is connected to them only once it asks. */
 async function heirsOfOwnAddresses(parts: Dependencies): Promise<readonly MemberId[]> {
   if (!parts.env.replica.registers.isGone(parts.shell.state.member)) return [];
-  const rows = (await parts.host?.runDirectory.listAddresses()) ?? [];
+  const { allocations } = parts.blocks;
+  const rows = allocations.machine ? await allocations.list() : [];
   return rows
     .filter(({ network }) => network !== tunnelNetwork)
     .flatMap(({ pool, address }) => ownerOf(parts, pool, address) ?? []);

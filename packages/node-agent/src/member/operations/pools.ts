@@ -4,7 +4,6 @@ import { must, ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import {
   bitsOf,
   type Cidr,
-  contains,
   covers,
   formatAddress,
   formatPrefix,
@@ -12,16 +11,12 @@ import {
   parseAddress,
   parsePrefix,
   prefixOf,
-  sizeNumber,
   subtract,
 } from '@hedgerow/core/address';
 import {
-  blockOf,
   bookPool,
   gatewayOf,
   rangeWarnings,
-  reservedReason,
-  usableCount,
 } from '@hedgerow/core/internal/book';
 import { isQuotaWaived, watermarksOf } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
@@ -40,14 +35,11 @@ import {
   parseNewPools,
   parseProperties,
   poolProperties,
-  servesZone,
   specifiesBlockLength,
   splitSettings,
   withOwnedExclusions,
 } from '@hedgerow/core/internal/pool';
 import { formatSpan, parseSpan, withoutSpans } from '@hedgerow/core/internal/spans';
-import { effectiveCooldownMs } from '../../containers/locations.ts';
-import type { AddressReport } from '../../contract/addresses.ts';
 import type {
   AdditionPlan,
   GrowthPlan,
@@ -71,6 +63,8 @@ import {
 } from './largeRangesLevel.ts';
 import { checkAuthority } from './members.ts';
 import { durablePoolViews } from '../addresses/durablePoolViews.ts';
+import { effectiveCooldownMs } from '../addresses/cooldown.ts';
+
 
 type Dependencies = Pick<
   Parts,
@@ -79,7 +73,6 @@ type Dependencies = Pick<
   | 'features'
   | 'genesis'
   | 'options'
-  | 'host'
   | 'audience'
   | 'shell'
   | 'state'
@@ -277,24 +270,8 @@ export function poolReport(parts: Dependencies, pool: Pool): PoolReport {
     ...(isQuotaWaived(state, disabled ? enabled : pool) && { isQuotaWaived: true }),
     ...outsideZoneField(parts, pool),
     ...emptyZonesField(parts, pool),
-    kept: disallowedAllocations(parts, pool),
+    kept: parts.blocks.allocations.listDisallowed(pool),
   };
-}
-
-/** Allocated addresses that the pool would no longer allocate. Blocks that cannot have one are not read. */
-function disallowedAllocations(
-  { host, options }: Dependencies,
-  pool: Pool,
-): readonly AddressReport[] {
-  const selectionPool = bookPool(pool);
-  return (
-    host?.runDirectory.addresses((name, prefix) => {
-      if (name !== pool.name) return false;
-      if (!contains(selectionPool.prefix, prefix) || !servesZone(pool, options.zone)) return true;
-      if (sizeNumber(prefix) > 1) return usableCount(selectionPool, prefix) < sizeNumber(prefix);
-      return reservedReason(selectionPool, blockOf(selectionPool, prefix), prefix) !== undefined;
-    }) ?? []
-  );
 }
 
 /** The prefixes that the change stops excluding, but that no member owns because the pool was created without them. */

@@ -11,11 +11,11 @@ import { isUnconnectedByDesign } from './peers.ts';
 import { statusOf } from './reports.ts';
 
 /** The current members, and former ones that are connected or still own space. */
-export function knownMembers(
-  parts: Pick<Parts, 'env' | 'shell' | 'pools' | 'ranges'>,
-): readonly MemberId[] {
+export function knownMembers(parts: Pick<Parts, 'blocks' | 'env' | 'shell'>): readonly MemberId[] {
   const { env, shell } = parts;
-  const owners = blockPools(parts).flatMap(({ name }) => [...env.replica.view.shares(name).keys()]);
+  const owners = parts.blocks
+    .pools()
+    .flatMap(({ name }) => [...env.replica.view.shares(name).keys()]);
   const { members, registers, admissions } = env.replica;
   const current = [...admissions.members(), ...members.keys()].filter(
     (member) => !registers.isGone(member) || shell.state.peers.get(member)?.connected === true,

@@ -12,18 +12,18 @@ import { durableAddressCount } from '@hedgerow/core/internal/estate';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { PoolStatus } from '../../contract/status.ts';
 import { cappedCount } from '../../support/text.ts';
-import { isBlockClosed, type PoolSources, unavailableOnNode } from '../addresses/localPools.ts';
+import { isBlockClosed, type MemberSources, unavailableOnMember } from '../addresses/localPools.ts';
 import { reportedSize } from './mapReport.ts';
 import { isTooSmallForOffline, releasePinsCommand } from './offline.ts';
 
 /** This node's part of a pool. */
-export function poolStatus(sources: PoolSources, pool: Pool): PoolStatus {
+export function poolStatus(sources: MemberSources, pool: Pool): PoolStatus {
   const { shell, env } = sources;
   const { name, prefix, blockLength } = pool;
   const { blocks } = shell.state;
   // Do not subtract closed blocks from the free space. Otherwise a quarantined node would show no reserve, and its pool
   // would look full.
-  const excluded = unavailableOnNode(sources, pool)
+  const excluded = unavailableOnMember(sources, pool)
     .filter(({ cause }) => cause !== 'closed')
     .map(({ prefix }) => prefix);
   const holdings = shownHoldings(shell.state, env.nowMs)

@@ -48,6 +48,7 @@ import { outsideZoneField } from './zones.ts';
 /** The parts that the status is read from. */
 export type StatusSources = Pick<
   Parts,
+  | 'blocks'
   | 'failedChecks'
   | 'env'
   | 'features'
