@@ -68,7 +68,7 @@ export async function joinWithRetries<T>(options: JoinRetryOptions<T>): Promise<
     const isRetryable = transientCodes.has(code) || (isFile && staleTokenCodes.has(code));
     const maxWaitMs = busySponsorCodes.has(code) ? Math.max(waitMs, busyRetryWindowMs) : waitMs;
     if (!isRetryable || performance.now() + retryDelayMs > startedMs + maxWaitMs) return joined;
-    if (tries === 1) onFirstRetry(message);
+    if (tries === 1) onFirstRetry(withFlagNames(message));
     await sleep(retryDelayMs);
     const existing = await known?.();
     if (existing?.ok === true && existing.value !== undefined) return ok(existing.value);
@@ -223,7 +223,7 @@ export async function rejoinIfForgotten(
       return precheck.ok ? joinAgain(io, state, token) : precheck;
     },
     onFirstRetry: (why) =>
-      io.err(`Cannot join yet, retrying for ${rejoinTimeoutMs / 60_000}m: ${withFlagNames(why)}`),
+      io.err(`Cannot join yet, retrying for ${rejoinTimeoutMs / 60_000}m: ${why}`),
     waitMs: rejoinTimeoutMs,
   });
 }

@@ -15,24 +15,25 @@ import { readBootId } from './rundir/prepareRoot.ts';
 const noRunDirNoteName = 'no run directory';
 
 /** Returns the boot id of a host's run directory, or undefined for another kind. Codes: `run-directory`, `state-...`, `storage-...`. */
-export function chooseBootId(node: StoredNode, hasRun: boolean): Result<string | undefined> {
+export function chooseBootId(
+  node: StoredNode,
+  { hasRun, isBesideAgent }: { readonly hasRun: boolean; readonly isBesideAgent: boolean },
+): Result<string | undefined> {
   const {
     options,
-    library,
     state: { store },
   } = node;
-  if (library === 'peer') return ok(undefined);
   const noteResult = store.note(noRunDirNoteName);
   if (!noteResult.ok) return noteResult;
   const wasAbsent = noteResult.value !== undefined;
   const permissionCheck = checkPrivate(options.stateDir);
   const hasContainerPools = rangePools(node).length > 0;
   // A new member of `openIpam` never takes the default run directory, which belongs to the machine's own agent.
-  const mayUseDefault = library === undefined || hasRun || options.runDir !== undefined;
+  const mayUseDefault = !isBesideAgent || hasRun || options.runDir !== undefined;
   if (hasContainerPools && !wasAbsent && mayUseDefault)
     return permissionCheck.ok ? requiredBootId(options) : permissionCheck;
   // `openIpam` takes `runDir` for its socket, so that option alone does not make it a host.
-  const mayBeHost = permissionCheck.ok && (hasContainerPools || library === undefined);
+  const mayBeHost = permissionCheck.ok && (hasContainerPools || !isBesideAgent);
   const bootId = mayBeHost ? optionalBootId(options) : undefined;
   const isAbsent = bootId === undefined;
   if (isAbsent === wasAbsent) return ok(bootId);

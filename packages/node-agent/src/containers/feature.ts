@@ -13,6 +13,7 @@ import { nameMethods } from '../ipam/methods.ts';
 import type { Announcing, Feature, FeatureTasks, RoutesReply } from '../member/feature.ts';
 import { findFeature } from '../member/feature.ts';
 import { createMethodContext } from '../member/operations/guard.ts';
+import { loadNamedRanges } from '../member/runtime/namedRanges.ts';
 import type { Parts } from '../member/runtime/parts.ts';
 import type { FeatureSpec } from '../member/startMember.ts';
 import type { MemberKind } from '../member/transport/index.ts';
@@ -35,16 +36,25 @@ import { serveLaterPools } from './serveLaterPools.ts';
 import { sampledContainers } from './status/health.ts';
 import { readinessOf } from './status/readiness.ts';
 import { releaseFormerMemberPins } from './tasks/formerPins.ts';
-import { markRunDir } from './tasks/markRunDir.ts';
 import { watchPeers } from './tasks/watchPeers.ts';
 import type { WatchedHost } from './watchers.ts';
 
+/** How an entry point runs `containers()`. */
+interface ContainersOptions {
+  /**
+   * True for a replica of `openIpam`, which may run beside the machine's own agent. It then leaves the default run
+   * directory, the routes and the hosts' ranges to that agent.
+   */
+  readonly isBesideAgent?: boolean;
+}
+
 /** The feature that serves containers. Codes: `state-kind`, `run-directory`, `bad-pool`. */
-export function containers(): FeatureSpec {
+export function containers({ isBesideAgent = false }: ContainersOptions = {}): FeatureSpec {
   return {
+    ...(!isBesideAgent && { namedRanges: loadNamedRanges }),
     checkState: ({ store }, { stateDir }) => checkNoPeerState(stateDir, store),
     async open(parts, hasRun) {
-      const feature = new Containers(parts);
+      const feature = new Containers(parts, isBesideAgent);
       const opened = await feature.openHost(hasRun);
       return opened.ok ? ok(feature) : opened;
     },
@@ -57,12 +67,14 @@ export class Containers implements Feature {
   /** Undefined while the member has no run directory. */
   host: WatchedHost | undefined;
   announcing: Announcing = {};
+  readonly isBesideAgent: boolean;
   readonly #parts: Parts;
   readonly #kinds: KindWatcher;
   readonly #hostListeners: ((host: WatchedHost) => Promise<void>)[] = [];
   readonly #durableTask: DurableTask;
 
-  constructor(parts: Parts) {
+  constructor(parts: Parts, isBesideAgent: boolean) {
+    this.isBesideAgent = isBesideAgent;
     this.#parts = parts;
     this.#kinds = new KindWatcher(parts);
     const durable = openDurableAddresses(
@@ -96,7 +108,7 @@ export class Containers implements Feature {
   /** Opens the run directory, if this member is to have one. */
   async openHost(hasRun: boolean): Promise<Result<void>> {
     const parts = this.#parts;
-    const bootId = chooseBootId(parts, hasRun);
+    const bootId = chooseBootId(parts, { hasRun, isBesideAgent: this.isBesideAgent });
     if (!bootId.ok) return bootId;
     if (bootId.value === undefined) return ok(undefined);
     const { createHost } = await import('./createHost.ts');
@@ -125,7 +137,6 @@ export class Containers implements Feature {
     const parts = this.#parts;
     const tasks: FeatureTasks = this.host?.watchers.order() ?? {
       beforeReducer: [serveLaterPools(parts, this)],
-      afterReducer: [markRunDir(parts)],
     };
     const { afterReducer = [] } = tasks;
     return {

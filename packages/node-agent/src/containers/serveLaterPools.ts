@@ -12,6 +12,7 @@ import type { ContainerBlocks } from './blocks.ts';
 import type { WatchedHost } from './watchers.ts';
 
 interface Containers {
+  readonly isBesideAgent: boolean;
   readonly host: WatchedHost | undefined;
   readonly blocks: ContainerBlocks;
   openHost(hasRun: boolean): Promise<Result<void>>;
@@ -19,8 +20,8 @@ interface Containers {
 
 /** Creates the task. If it fails, the status reports the unserved pool, and the next start tries again. */
 export function serveLaterPools(parts: Parts, containers: Containers): Task {
-  const { library, options, events, log } = parts;
-  if (library !== 'replica' || options.runDir === undefined) return {};
+  const { options, events, log } = parts;
+  if (!containers.isBesideAgent || options.runDir === undefined) return {};
   let hostTasks: readonly Task[] = [];
 
   async function becomeHost(): Promise<Result<void>> {

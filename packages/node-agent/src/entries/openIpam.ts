@@ -20,7 +20,13 @@ const replica: LibraryRole = {
     const { ipam } = await import('../ipam/feature.ts');
     const { containers } = await import('../containers/feature.ts');
     const { migration } = await import('../migration/feature.ts');
-    return [ipam(), containers(), migration()];
+    const { runDirMarker } = await import('../containers/runDirMarker.ts');
+    return [
+      ipam({ hasFallbackPools: true }),
+      containers({ isBesideAgent: true }),
+      migration(),
+      runDirMarker(),
+    ];
   },
   serve: withServers,
 };

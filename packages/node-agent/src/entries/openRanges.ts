@@ -32,7 +32,8 @@ function peerRole(value: string | undefined): LibraryRole {
       const { ipam } = await import('../ipam/feature.ts');
       const { ranges } = await import('../ranges/feature.ts');
       const { migration } = await import('../migration/feature.ts');
-      return [ipam(), ranges(value), migration()];
+      const { runDirMarker } = await import('../containers/runDirMarker.ts');
+      return [ipam(), ranges(value), migration(), runDirMarker()];
     },
     serve: (agent, options) => withServers(agent, options, { isPeer: true }),
   };

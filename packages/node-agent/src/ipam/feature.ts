@@ -1,29 +1,35 @@
 /** Runs the name log, which holds the names of all `durable=only` pools. */
 import { ok } from '@hedgerow/core';
+import type { Alarm, ClusterEvent } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
+import type { Agent } from '../contract/agent.ts';
+import type { Status } from '../contract/status.ts';
+import type { DurablePoolViews } from '../member/addresses/durablePoolViews.ts';
 import type { Feature, FeatureTasks } from '../member/feature.ts';
+import { createMethodContext } from '../member/operations/guard.ts';
 import type { Parts } from '../member/runtime/parts.ts';
 import type { FeatureSpec } from '../member/startMember.ts';
+import type { Vote } from '../member/vote.ts';
+import { nameMethods } from './methods.ts';
 import { compareArchives } from './names/compareArchives.ts';
 import { SharedNames } from './names/nameLog.ts';
 import { replicateNames } from './names/replicate.ts';
-import { IpamState } from './state.ts';
-import type { Alarm, ClusterEvent } from '@hedgerow/core/internal/cluster';
-import type { Status } from '../contract/status.ts';
-import type { DurablePoolViews } from '../member/addresses/durablePoolViews.ts';
-import type { Vote } from '../member/vote.ts';
 import { nameLogViews } from './names/sharedViews.ts';
 import { alarmsForNames, stateWithNameLog, waitingForNames } from './names/status.ts';
-import type { Agent } from '../contract/agent.ts';
-import { createMethodContext } from '../member/operations/guard.ts';
-import { nameMethods } from './methods.ts';
+import { IpamState } from './state.ts';
 
 /** The feature is idle until the cluster has a `durable=only` pool. Codes: `storage-...`. */
-export function ipam(): FeatureSpec {
+export function ipam({
+  hasFallbackPools = false,
+}: {
+  readonly hasFallbackPools?: boolean;
+} = {}): FeatureSpec {
   return {
     async open(parts) {
       const sharedNames = await SharedNames.open(parts);
-      return sharedNames.ok ? ok(new IpamFeature(parts, sharedNames.value)) : sharedNames;
+      return sharedNames.ok
+        ? ok(new IpamFeature(parts, sharedNames.value, hasFallbackPools))
+        : sharedNames;
     },
   };
 }
@@ -33,8 +39,8 @@ class IpamFeature extends IpamState implements Feature {
   readonly durablePools: DurablePoolViews;
   readonly #parts: Parts;
 
-  constructor(parts: Parts, sharedNames: SharedNames) {
-    super(sharedNames);
+  constructor(parts: Parts, sharedNames: SharedNames, hasFallbackPools: boolean) {
+    super(sharedNames, hasFallbackPools);
     this.#parts = parts;
     this.vote = nameLogVote(parts, sharedNames);
     this.durablePools = nameLogViews(parts);

@@ -7,10 +7,13 @@ import type { SharedNames } from './names/nameLog.ts';
 /** The data of the running feature. */
 export class IpamState {
   readonly sharedNames: SharedNames;
+  /** True if a call that names no pool falls back from a full pool to the next one, as those of `openIpam` do. */
+  readonly hasFallbackPools: boolean;
   /** The names that this replica had as a former member, and that the cluster lacks. Undefined until they are compared. */
   archived: { readonly names: readonly NameBinding[]; dismiss(): Result<void> } | undefined;
 
-  constructor(sharedNames: SharedNames) {
+  constructor(sharedNames: SharedNames, hasFallbackPools: boolean) {
+    this.hasFallbackPools = hasFallbackPools;
     this.sharedNames = sharedNames;
   }
 }

@@ -15,6 +15,7 @@ import { agentHandle } from './operations/handle.ts';
 import { assembleParts, openNode } from './runtime/assemble.ts';
 import { createEventBuffer } from './runtime/eventBuffer.ts';
 import { checkNotLeft, stopReason } from './runtime/memberEnd.ts';
+import type { LoadNamedRanges } from './runtime/namedRanges.ts';
 import type { Parts, StartOptions } from './runtime/parts.ts';
 import { checkAgentOptions } from './setup/checkOptions.ts';
 import { buildStartInput, loadBootNonces } from './setup/start.ts';
@@ -25,6 +26,8 @@ import { startReducer } from './tasks/effects.ts';
 export interface FeatureSpec {
   /** Refuses a state directory before the member changes it. `hasRun` says whether any member has started in it. */
   checkState?(state: OpenedState, options: AgentOptions, hasRun: boolean): Result<void>;
+  /** Makes the reducer take a range in each pool that gives hosts ranges, and prefer those that this returns. */
+  readonly namedRanges?: LoadNamedRanges;
   /** Builds the feature, and starts nothing. `parts.features` has those before it in the list. */
   open(parts: Parts, hasRun: boolean): Result<Feature> | Promise<Result<Feature>>;
 }
@@ -81,7 +84,14 @@ export async function openParts(
     const stateCheck = spec.checkState?.(state, options, hasRun);
     if (stateCheck?.ok === false) return stateCheck;
   }
-  const node = openNode(options, state, role?.audience ?? operatorAudience(), role?.kind);
+  const loadRanges = specs.find((spec) => spec.namedRanges)?.namedRanges;
+  const node = openNode(
+    options,
+    state,
+    role?.audience ?? operatorAudience(),
+    loadRanges,
+    role?.kind,
+  );
   if (!node.ok) return node;
   const parts = await assembleParts(node.value, role?.polls, memberTasks);
   if (!parts.ok) return parts;

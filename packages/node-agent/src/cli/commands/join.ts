@@ -10,7 +10,6 @@ import type { DamagedState } from '../../member/store/index.ts';
 import { formatList } from '../../support/text.ts';
 import { nodeOptions } from '../config/index.ts';
 import { detectEnvironment, startAdvice } from '../environment.ts';
-import { withFlagNames } from '../flagNames.ts';
 import {
   addTokenOptions,
   addWaitOption,
@@ -114,7 +113,7 @@ async function requestAdmission(
       return isBrief && !joined.ok ? rewordConnectionRefusal(joined.error, token) : joined;
     },
     ...(ifNeeded ? { known: () => localMembership(context) } : {}),
-    onFirstRetry: (why) => io.err(`Cannot join yet, retrying: ${withFlagNames(why)}`),
+    onFirstRetry: (why) => io.err(`Cannot join yet, retrying: ${why}`),
   });
 }
 
@@ -273,7 +272,7 @@ export const rejoin: CommandSpec = {
         const precheck = checkBeforeJoin(context, text);
         return precheck.ok ? joinAgain(io, stateDir, text) : precheck;
       },
-      onFirstRetry: (why) => io.err(`Cannot join yet, retrying for ${wait}: ${withFlagNames(why)}`),
+      onFirstRetry: (why) => io.err(`Cannot join yet, retrying for ${wait}: ${why}`),
       waitMs: waitMs.value,
     });
     if (!membership.ok) return membership;

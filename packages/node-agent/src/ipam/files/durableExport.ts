@@ -10,10 +10,10 @@ import { allPools } from '../../member/runtime/poolKinds.ts';
 import { checkStrictOptions, type OptionSchemas, optional } from '../../support/options.ts';
 import { eachInTurns, sortInTurns } from '../../support/turns.ts';
 import { findPools } from '../names/durableRouting.ts';
+import { ipamOf, sharedNamesOf } from '../state.ts';
 import { formatFile } from './formats/durableFile.ts';
 import { fallbackMark, formatDefinition } from './formats/poolDefinitions.ts';
 import type { Row } from './formats/rows.ts';
-import { ipamOf, sharedNamesOf } from '../state.ts';
 
 /** The options of an export. */
 export const exportOptionSchemas: OptionSchemas<DurableExportOptions> = {
@@ -61,7 +61,7 @@ function withPoolDefinitions(
     .filter(({ name }) => pools?.includes(name) ?? true)
     .filter(({ name, durable }) => durable || rows.some(({ pool }) => pool === name));
   const fallbacks =
-    parts.library === 'replica'
+    ipamOf(parts).hasFallbackPools
       ? chainPools(
           exported.filter(({ durable }) => durable),
           must(decodeGenesis(parts.state.store.identity.genesis)).pools,

@@ -20,7 +20,7 @@ import {
   wasCopied,
 } from '../store/index.ts';
 import { VerifiedVoteCache } from './checkedVotes.ts';
-import { loadNamedRanges } from './namedRanges.ts';
+import type { LoadNamedRanges } from './namedRanges.ts';
 import { openTransport } from './network.ts';
 import type { Parts, PortSharing, StoredNode } from './parts.ts';
 import { type Signatures, withRecentSignatures } from './recentSignatures.ts';
@@ -71,6 +71,7 @@ export function openNode(
   options: AgentOptions,
   state: OpenedState,
   audience: Audience,
+  loadRanges: LoadNamedRanges | undefined,
   library: StoredNode['library'],
 ): Result<StoredNode> {
   const { store, key } = state;
@@ -88,8 +89,8 @@ export function openNode(
   if (!confirmationNeeded.ok) return confirmationNeeded;
   const loadedState = { genesis, register: register.value };
   const [pools, { tuning = {}, zone = '' }] = [replica.pools.current, options];
-  const namedRanges = loadNamedRanges({ options, state }, [...pools.values()]);
-  if (!namedRanges.ok) return namedRanges;
+  const namedRanges = loadRanges?.({ options, state }, [...pools.values()]);
+  if (namedRanges?.ok === false) return namedRanges;
   const node = createNode({
     ...loadedState,
     member: key.member,
@@ -97,7 +98,7 @@ export function openNode(
     store: store.storeId,
     tuning,
     zone,
-    namedRanges: library === undefined ? namedRanges.value : undefined,
+    namedRanges: namedRanges?.value,
   });
   const shell = new Shell(node, env);
   const deferredStore = createDeferredStore(store, log, stored.evictUpdate);

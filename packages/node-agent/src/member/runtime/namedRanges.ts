@@ -23,6 +23,9 @@ export function loadImportedRanges({ store }: StoredNode['state']): Result<reado
   return note.ok ? ok(note.value?.split(' ') ?? []) : note;
 }
 
+/** Returns the ranges that a member wants in these pools. */
+export type LoadNamedRanges = typeof loadNamedRanges;
+
 /** Returns the ranges that this host wants. Codes: `bad-option`, and those of the store. */
 export function loadNamedRanges(
   { options, state }: Pick<StoredNode, 'options' | 'state'>,

@@ -197,7 +197,7 @@ async function runJoinStep(context: CommandContext): Promise<Result<unknown>> {
       const read = decodeToken(token);
       return read.ok ? joinAsFounder(nodeDirectories(context), token, isDryRun(context)) : read;
     },
-    onFirstRetry: (why) => io.err(`Cannot join yet, retrying: ${withFlagNames(why)}`),
+    onFirstRetry: (why) => io.err(`Cannot join yet, retrying: ${why}`),
     waitMs: waitMs.value,
   });
   if (!node.ok) return node;
