@@ -1,4 +1,5 @@
 import { type AddressRoutes, addressHandlers } from '../containers/routes.ts';
+import { type DnsRoutes, dnsHandlers } from '../dns/routes.ts';
 import { type DurableFileRoutes, durableFileHandlers } from '../ipam/files/routes.ts';
 import { type DurableRoutes, durableHandlers } from '../ipam/names/routes.ts';
 import { type MigrationRoutes, migrationHandlers } from '../migration/routes.ts';
@@ -18,6 +19,7 @@ import { type TokenRoutes, tokenHandlers } from './tokens.ts';
 /** The input and output of every route. `callAgent` takes its types from here. */
 export interface Routes
   extends StatusRoutes,
+    DnsRoutes,
     AddressRoutes,
     ClusterViewRoutes,
     DurableRoutes,
@@ -39,6 +41,7 @@ export type Responses = { readonly [Name in keyof Routes]: Routes[Name]['output'
 /** All operations. */
 export const operations: readonly Operation[] = operationsOf({
   ...statusHandlers,
+  ...dnsHandlers,
   ...addressHandlers,
   ...clusterViewHandlers,
   ...durableHandlers,

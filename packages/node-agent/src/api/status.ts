@@ -2,7 +2,6 @@
 import { ok, refuse } from '@hedgerow/core';
 import * as z from 'zod';
 import type {
-  DnsName,
   MapReport,
   NodeAlarm,
   NodeHealth,
@@ -22,7 +21,6 @@ export interface StatusRoutes {
   'GET /v1/node/alarms': Route<{ readonly member: string }, readonly NodeAlarm[]>;
   'GET /v1/node/routes': Route<{ readonly member: string }, NodeRoutes>;
   'GET /v1/node/health': Route<{ readonly member: string }, NodeHealth>;
-  'GET /v1/names': Route<Nothing, readonly DnsName[]>;
   'GET /v1/map': Route<{ readonly pool?: string | undefined }, MapReport>;
 }
 
@@ -72,12 +70,6 @@ export const statusHandlers: Handlers<StatusRoutes> = {
       const message = `${member} is not a reachable host's id, or its agent is too old. Run "hedgerow doctor" on that host.`;
       return health === undefined ? refuse('no-answer', message) : ok(health);
     },
-  },
-  'GET /v1/names': {
-    id: 'listDnsNames',
-    summary: 'The DNS names of containers, with their addresses and hosts',
-    input: emptyInput,
-    run: (agent) => ok(agent.dnsNames()),
   },
   'GET /v1/map': {
     id: 'getMap',

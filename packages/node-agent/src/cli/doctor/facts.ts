@@ -8,13 +8,13 @@ import type { NodeReport, NodeRoutes, Status, StatusNotice } from '../../contrac
 import type { DnsNameFacts } from '../../dns/doctor/facts.ts';
 import type { ForwardChain } from '../../network/doctor/firewall/chains.ts';
 import type { TransitDrop } from '../../network/doctor/firewall/transit.ts';
+import type { MissingModule } from '../../network/doctor/kernelModules.ts';
 import type {
   DnsLookupResult,
   InterfacePluginConfig,
   PacketFacts,
 } from '../../network/doctor/packets/types.ts';
 import type { KernelDifference } from '../../network/index.ts';
-import type { MissingModule } from '../../network/setup/kernelModules.ts';
 import type { Runtime, StoredNetwork } from '../../runtimes/setup/runtime.ts';
 import type { Config } from '../config/index.ts';
 

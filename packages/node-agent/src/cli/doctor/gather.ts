@@ -24,11 +24,11 @@ import { unloadableRulesets } from '../../network/doctor/firewall/savedRuleset.t
 import { gatherTransitDrops } from '../../network/doctor/firewall/transit.ts';
 import { bridgeSysctls } from '../../network/doctor/hostChecks.ts';
 import { gatherKernelDifferences, gatherMissingModules } from '../../network/doctor/kernel.ts';
+import { neededModules } from '../../network/doctor/kernelModules.ts';
 import { gatherPackets } from '../../network/doctor/packets/gather.ts';
 import { answersInTunnel } from '../../network/doctor/packets/tunnelNeighbour.ts';
 import { forwardingSysctls, readSysctl } from '../../network/forwarding.ts';
 import { publishedState, realKernel, routeModeOf, scriptFile } from '../../network/index.ts';
-import { neededModules } from '../../network/setup/kernelModules.ts';
 import { gatherDriverlessNetworks } from '../../runtimes/doctor/driverlessNetworks.ts';
 import { type CniDirectories, gatherCni } from '../../runtimes/doctor/gatherCni.ts';
 import { gatherRuntimes } from '../../runtimes/doctor/runtimes.ts';

@@ -39,6 +39,8 @@ import {
   zoneAdvice,
 } from '@hedgerow/core/internal/claims';
 import type { Allocation, AllocationRefusal, AllocationRequest } from '../../contract/allocator.ts';
+import { checkFallbackPools, readPoolsWithFallbacks } from '../../contract/poolChains.ts';
+import { allocationOf } from '../../support/allocationOf.ts';
 import { nameToLabel } from '../../support/holderNames.ts';
 import {
   checkStrictOptions,
@@ -46,12 +48,17 @@ import {
   optional,
   required,
 } from '../../support/options.ts';
-import { checkFallbackPools, readPoolsWithFallbacks } from '../../support/poolChains.ts';
-import { isSocketListening } from '../../support/sockets.ts';
-import { type AllocatorContext, attachmentOf, openRunDir, poolForRequestedAddress, type RefusedAllocation, refuseWithAdvice } from './context.ts';
-import { createBlockRequester, sleepOnTicket, type WatchedTicket } from './ticket.ts';
-import { allocationOf } from '../../support/allocationOf.ts';
 import { addressOptionSchemas } from '../../support/requestSchemas.ts';
+import { isSocketListening } from '../../support/sockets.ts';
+import {
+  type AllocatorContext,
+  attachmentOf,
+  openRunDir,
+  poolForRequestedAddress,
+  type RefusedAllocation,
+  refuseWithAdvice,
+} from './context.ts';
+import { createBlockRequester, sleepOnTicket, type WatchedTicket } from './ticket.ts';
 
 /**
  * The result of one attempt to allocate. If waiting may help, `pause` says how to sleep before the next attempt, and

@@ -12,11 +12,11 @@ import { chooseInZone, durableId, zoneAdvice } from '@hedgerow/core/internal/cla
 import { durableKey } from '@hedgerow/core/internal/estate';
 import { servesZone } from '@hedgerow/core/internal/pool';
 import type { DurableMethods, DurableRequest } from '../../contract/durable.ts';
+import { checkFallbackPools, readPoolsWithFallbacks } from '../../contract/poolChains.ts';
 import type { Parts } from '../../member/runtime/parts.ts';
 import { checkStrictOptions } from '../../support/options.ts';
-import { checkFallbackPools, readPoolsWithFallbacks } from '../../support/poolChains.ts';
-import type { DurableAddresses } from '../rundir/durable.ts';
 import { durableRequestSchemas } from '../../support/requestSchemas.ts';
+import type { DurableAddresses } from '../rundir/durable.ts';
 
 type Dependencies = Pick<Parts, 'env' | 'options'> & { readonly durable: DurableAddresses };
 type DurableOutcome = ReturnType<DurableMethods['allocateDurable']>;

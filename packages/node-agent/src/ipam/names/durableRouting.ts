@@ -11,13 +11,15 @@ import type {
   DurableRequest,
   DurableUpdateMethods,
 } from '../../contract/durable.ts';
+import { readPoolsWithFallbacks } from '../../contract/poolChains.ts';
 import type { MethodContext } from '../../member/operations/guard.ts';
 import type { Parts } from '../../member/runtime/parts.ts';
 import { allPools, durablePools } from '../../member/runtime/poolKinds.ts';
 import { checkHolderName, nameToLabel } from '../../support/holderNames.ts';
 import { checkStrictOptions, type OptionSchemas, optional } from '../../support/options.ts';
-import { readPoolsWithFallbacks } from '../../support/poolChains.ts';
+import { durableRequestSchemas, durableSelectorSchemas } from '../../support/requestSchemas.ts';
 import { releaseAtRevision } from './conditionalRelease.ts';
+import { containerPools } from './containerPools.ts';
 import {
   allocateDurableOnly,
   type DurableOnlyQuery,
@@ -25,8 +27,6 @@ import {
   releaseDurableOnly,
 } from './methods.ts';
 import { updateDurableOnly } from './sharedUpdate.ts';
-import { containerPools } from './containerPools.ts';
-import { durableRequestSchemas, durableSelectorSchemas } from '../../support/requestSchemas.ts';
 
 type Dependencies = Pick<Parts, 'audience' | 'blocks' | 'env' | 'shell' | 'features'>;
 type DurableOutcome = Promise<Result<readonly DurableAllocation[]>>;

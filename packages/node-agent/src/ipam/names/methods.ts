@@ -22,14 +22,14 @@ import type {
   DurableQuery,
   DurableRequest,
 } from '../../contract/durable.ts';
+import { checkFallbackPools } from '../../contract/poolChains.ts';
 import type { Parts } from '../../member/runtime/parts.ts';
+import { allocationOf } from '../../support/allocationOf.ts';
 import { encodeValue } from '../../support/nameValues.ts';
-import { checkFallbackPools } from '../../support/poolChains.ts';
 import { eachInTurns } from '../../support/turns.ts';
+import { sharedNamesOf } from '../state.ts';
 import { defaultWaitMs, type WaitOptions } from './nameLog.ts';
 import { awaitValueSupport, checkValueSupport } from './valueLevel.ts';
-import { sharedNamesOf } from '../state.ts';
-import { allocationOf } from '../../support/allocationOf.ts';
 
 type Dependencies = Pick<Parts, 'audience' | 'env' | 'features'>;
 type DurableOutcome = Promise<Result<readonly DurableAllocation[]>>;

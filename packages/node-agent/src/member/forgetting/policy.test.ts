@@ -1,4 +1,4 @@
-// The safeguards are tested through their caller, in integrations/controller/decide.test.ts.
+// The safeguards are tested through their caller, in kubernetes/controller/decide.test.ts.
 import { expect, test } from 'vitest';
 import { decideForgets, type ForgetHistory } from './policy.ts';
 

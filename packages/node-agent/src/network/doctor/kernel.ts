@@ -14,7 +14,7 @@ import {
   type MissingModule,
   missingModules,
   wireguardTrial,
-} from '../setup/kernelModules.ts';
+} from './kernelModules.ts';
 import { networkFault } from './messages.ts';
 
 /** How long `doctor` waits for a running agent to repair a difference. A busy host needs several seconds. */

@@ -1,7 +1,7 @@
 /** Finds out whether this host can run the encrypted tunnel. */
 import type { Host } from '../../cli/system/host.ts';
 import { installAdvice } from '../../cli/system/packages.ts';
-import { missingModules, moduleText, wireguardTrial } from './kernelModules.ts';
+import { missingModules, moduleText, wireguardTrial } from '../doctor/kernelModules.ts';
 
 const firewalldFile = '/etc/firewalld/firewalld.conf';
 

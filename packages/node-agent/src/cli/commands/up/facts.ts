@@ -1,7 +1,7 @@
 /** Gathers the facts about the host from which `up` and `down` plan their steps. It changes nothing. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { type DnsFacts, inspectDns } from '../../../dns/setup/steps.ts';
-import { type MissingModule, missingModules } from '../../../network/setup/kernelModules.ts';
+import { type MissingModule, missingModules } from '../../../network/doctor/kernelModules.ts';
 import { gatherNetworks, type NetworkFacts } from '../../../runtimes/setup/networks.ts';
 import type { Runtime } from '../../../runtimes/setup/runtime.ts';
 import { recordedRuntimes } from '../../../runtimes/setup/runtimeRecord.ts';

@@ -3,13 +3,13 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { bridgeName } from '../../../containers/networks/bridges.ts';
 import { planDns } from '../../../dns/setup/steps.ts';
+import { checkModules } from '../../../network/doctor/kernelModules.ts';
 import {
   clearTextSteps,
   encryptionNotices,
   withEncryptionIfRequired,
 } from '../../../network/setup/encryption.ts';
 import { forwardingStep } from '../../../network/setup/forwarding.ts';
-import { checkModules } from '../../../network/setup/kernelModules.ts';
 import { networkSteps, setupWarnings } from '../../../runtimes/setup/steps.ts';
 import type { UsedRange } from '../../system/ranges.ts';
 import { startAgentStep } from './agentStep.ts';

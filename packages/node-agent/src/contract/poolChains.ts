@@ -1,7 +1,7 @@
 /** Reads and checks the pools of a request. A chain is a pool followed by its fallbacks, and supplies one address. */
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import type { OpenPool } from '@hedgerow/core/internal/claims';
-import type { AllocationRequest } from '../contract/allocator.ts';
+import type { AllocationRequest } from './allocator.ts';
 
 type OptionResult<T> = Result<T, Refusal<'bad-option'>>;
 
