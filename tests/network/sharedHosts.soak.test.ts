@@ -3,7 +3,7 @@
 import { rmSync } from 'node:fs';
 import type { Status } from '@hedgerow/node-agent';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { noticesOf } from '../../packages/node-agent/src/contract/notices.ts';
+import { noticesOf } from '../../packages/node-agent/src/member/wording/notices.ts';
 import type { AgentProcess } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { shortTimerFlags } from '../support/hostCluster.ts';

@@ -1,11 +1,18 @@
 import { type child, nodes, packageSources, problem, type Rule } from '../source.ts';
 
-/** What programs embed, and so may not speak of a command line: all but what only the command line shows, and the
- * diagnostics, which quote whole commands (tests/tidy/diagnostics.test.ts checks those). */
-const LIBRARY =
-  /^packages\/(core\/src\/(?!(testing|diagnostics)\/)|node-agent\/src\/(?!(api|cli|integrations\/(docker|import|releaseV010|restart))\/|contract\/advice|wording\/(advice|outageSteps|removals)))/;
-/** These build the command lines of firewall-cmd, iptables, nft and systemctl. */
-const COMMAND_BUILDERS = /\/host\/network\/(firewall\/.+|kernel\/nftables)\.ts$/;
+const PACKAGES = /^packages\/(core|node-agent)\/src\//;
+/** The code that may name flags. Programs embed all the rest. */
+const MAY_NAME_FLAGS = [
+  // The diagnostics quote whole commands; tests/tidy/diagnostics.test.ts checks those.
+  /^packages\/core\/src\/(testing|diagnostics)\//,
+  /\/test[A-Z]\w*\.ts$/,
+  // Only the command line shows these.
+  /\/src\/(api|cli|kubernetes|runtimes|migration\/(import|releaseV010)|(dns|network)\/setup)\//,
+  /\/src\/\w+\/(commands|doctor)\//,
+  /\/src\/(member\/wording\/(advice|outageSteps|removals)|support\/privateSocket)\.ts$/,
+  // These build the command lines of firewall-cmd, iptables, nft and systemctl.
+  /\/src\/network\/(firewall\/.+|kernel\/nftables)\.ts$/,
+];
 const FLAG = /(^|[\s(])--[a-z]/;
 
 /** The command line puts its flags in place of the names that programs use. */
@@ -13,8 +20,7 @@ export const noFlags: Rule = {
   says: 'library messages name options such as `stateDir`, not CLI flags',
   check: (files) =>
     packageSources(files)
-      .filter(({ path }) => LIBRARY.test(path) && !/\/test[A-Z]\w*\.ts$/.test(path))
-      .filter(({ path }) => !COMMAND_BUILDERS.test(path))
+      .filter(({ path }) => PACKAGES.test(path) && !MAY_NAME_FLAGS.some((each) => each.test(path)))
       .flatMap((file) =>
         nodes(file)
           .filter(({ node }) => FLAG.test(textOf(node)))

@@ -1,7 +1,7 @@
 /** Searches the allocations of all nodes, page by page, until it has the best ones. */
 import { useEffect, useState } from 'preact/hooks';
-import { missingMemberText } from '../../src/contract/clusterTexts.ts';
 import type { AddressPage, ClusterAddress } from '../../src/contract/clusterView.ts';
+import { missingMemberText } from '../../src/member/wording/clusterTexts.ts';
 import { isExactMatch, maxResults } from '../text/find.ts';
 import { fetchJson } from './fetchJson.ts';
 

@@ -1,9 +1,9 @@
 /** The first view: the hosts, their ranges and containers, and which hosts reach each other. */
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
-import { missingMemberText } from '../../src/contract/clusterTexts.ts';
 import type { ClusterAddress } from '../../src/contract/clusterView.ts';
 import type { Snapshot } from '../../src/map/snapshot.ts';
+import { missingMemberText } from '../../src/member/wording/clusterTexts.ts';
 import { formatList, plural } from '../../src/support/text.ts';
 import { Swatch } from '../panels/swatch.tsx';
 import { nameOf } from '../text/names.ts';

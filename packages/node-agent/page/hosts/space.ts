@@ -1,7 +1,7 @@
 /** What each host has in each pool. Pure. */
 import type { MemberId } from '@hedgerow/core/internal/crypto';
+import { ownedText, rangesText } from '../../src/map/hostSpace.ts';
 import { keyOf, type Snapshot, splitKey } from '../../src/map/snapshot.ts';
-import { ownedText, rangesText } from '../../src/member/wording/hostSpace.ts';
 
 /** A host's ranges in one pool, or the space that it owns in a pool without ranges. */
 export interface PoolSpace {

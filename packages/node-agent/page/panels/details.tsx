@@ -1,8 +1,8 @@
 /** The details panel for the selection: a prefix on the map, or a member. */
 import { bitsOf, covers, type Prefix } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
+import { rangesText } from '../../src/map/hostSpace.ts';
 import { keyOf, type Snapshot } from '../../src/map/snapshot.ts';
-import { rangesText } from '../../src/member/wording/hostSpace.ts';
 import { formatList } from '../../src/support/text.ts';
 import { areasAt, usedAddressCount } from '../map/scene.ts';
 import { nameOf } from '../text/names.ts';

@@ -1,7 +1,7 @@
 /** Shows the holders in a block of this node, or the holder of one address on any node. */
 import type { BlockReport } from '../../src/contract/addresses.ts';
-import { missingMemberText } from '../../src/contract/clusterTexts.ts';
 import type { ClusterAddressDetail } from '../../src/contract/clusterView.ts';
+import { missingMemberText } from '../../src/member/wording/clusterTexts.ts';
 import { useFetch } from '../feed/fetchJson.ts';
 import type { Block } from '../map/scene.ts';
 

@@ -1,6 +1,7 @@
 /** How full the shown pool is on all nodes, as in `hedgerow pool ls`. */
-import { missingMemberText, poolTotalLabels } from '../../src/contract/clusterTexts.ts';
+
 import type { PoolTotals } from '../../src/contract/clusterView.ts';
+import { missingMemberText, poolTotalLabels } from '../../src/member/wording/clusterTexts.ts';
 import { formatList } from '../../src/support/text.ts';
 import { useFetch } from '../feed/fetchJson.ts';
 

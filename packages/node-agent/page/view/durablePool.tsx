@@ -1,7 +1,7 @@
 /** The address view of a pool with `durable=only`. It has no blocks to draw, so this lists its names. */
 import { useMemo } from 'preact/hooks';
-import { staleDurableNamesText } from '../../src/contract/clusterTexts.ts';
 import type { ClusterAddress } from '../../src/contract/clusterView.ts';
+import { staleDurableNamesText } from '../../src/member/wording/clusterTexts.ts';
 import { plural } from '../../src/support/text.ts';
 import { HolderList } from '../hosts/holderList.tsx';
 import { holdersOf } from '../hosts/hosts.ts';

@@ -1,6 +1,6 @@
 /**
- * Translates between the command line and the library. The agent's messages name options as an embedding program sets them, such as
- * `stateDir`. On the command line, the same options are flags.
+ * Spells options as flags. A message names an option as a program sets it, such as `stateDir`, and only the command line
+ * knows that its reader uses flags: the local API serves programs too, and core and other members know no audience.
  */
 import type { AgentOptions, Log } from '../member/index.ts';
 import { type Config, toAgentOptions } from './config/index.ts';

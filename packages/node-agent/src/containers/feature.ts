@@ -43,7 +43,7 @@ import type { WatchedHost } from './watchers.ts';
 interface ContainersOptions {
   /**
    * True for a replica of `openIpam`, which may run beside the machine's own agent. It then leaves the default run
-   * directory, the routes and the hosts' ranges to that agent.
+   * directory and the host's ranges to that agent.
    */
   readonly isBesideAgent?: boolean;
 }

@@ -12,7 +12,7 @@ import type {
   Status,
   StatusAlarm,
 } from '../contract/status.ts';
-import type { HostRanges } from '../member/wording/hostSpace.ts';
+import type { HostRanges } from './hostSpace.ts';
 
 /** How often the agent tells the page that it still runs. */
 export const heartbeatMs = 3000;

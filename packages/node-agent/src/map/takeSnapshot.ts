@@ -3,12 +3,12 @@
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { diagnosticKey, riskOf, warningText } from '@hedgerow/core/internal/diagnostics';
 import type { MemberReport } from '../contract/members.ts';
-import { noticesOf } from '../contract/notices.ts';
 import type { MapReport, PeerStatus, Status } from '../contract/status.ts';
 import { explainWaiting, waitingText } from '../member/wording/conditions.ts';
 import { knownDuplicates } from '../member/wording/duplicates.ts';
-import { rangesByHost } from '../member/wording/hostSpace.ts';
+import { noticesOf } from '../member/wording/notices.ts';
 import { hostAddress } from '../support/outage.ts';
+import { rangesByHost } from './hostSpace.ts';
 import { keyOf, type MemberRow, type NoticeRow, type Rows, type Snapshot } from './snapshot.ts';
 
 const minuteMs = 60_000;

@@ -2,8 +2,8 @@
 import { defaultTuning } from '@hedgerow/core/internal/cluster/contract';
 import { silentHeartbeats } from '@hedgerow/core/internal/register';
 import * as z from 'zod';
-import { forgetAfterProblem } from '../../contract/advice.ts';
 import type { AgentOptions } from '../../contract/agent.ts';
+import { forgetAfterProblem } from '../../member/wording/forgetAfter.ts';
 import { allOptions, type Config, type OptionSpec } from './options.ts';
 
 type OptionValues = Record<string, unknown>;

@@ -1,7 +1,6 @@
 /** Checks of the agent: its service, directories, ports, peers, clocks and operators. */
 
 import { riskOf } from '@hedgerow/core/internal/diagnostics';
-import { noticesOf } from '../../contract/notices.ts';
 import type { Status } from '../../contract/status.ts';
 import {
   isFullNetwork,
@@ -10,6 +9,7 @@ import {
   poolsWithoutAddress,
   servesContainers,
 } from '../../member/wording/conditions.ts';
+import { noticesOf } from '../../member/wording/notices.ts';
 import { enableAgentCommand } from '../../runtimes/doctor/services.ts';
 import { plural, roundedDurationText } from '../../support/text.ts';
 import { checkConnections } from './connections.ts';

@@ -15,10 +15,10 @@ import {
   runDirProblem,
 } from '../../containers/doctor/gather.ts';
 import { libraryOpenerOf } from '../../containers/rundir/libraryMarker.ts';
-import { noticesOf } from '../../contract/notices.ts';
 import type { NodeReport } from '../../contract/status.ts';
 import { gatherDnsFacts } from '../../dns/doctor/gather.ts';
 import { lookUpAtGateway, lookUpOnHost } from '../../dns/doctor/lookup.ts';
+import { noticesOf } from '../../member/wording/notices.ts';
 import { gatherFirewall } from '../../network/doctor/firewall/gather.ts';
 import { unloadableRulesets } from '../../network/doctor/firewall/savedRuleset.ts';
 import { gatherTransitDrops } from '../../network/doctor/firewall/transit.ts';

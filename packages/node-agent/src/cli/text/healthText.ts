@@ -3,7 +3,6 @@
  * condition and its risk.
  */
 import { nextCommand, riskOf, warningText } from '@hedgerow/core/internal/diagnostics';
-import { noticesOf } from '../../contract/notices.ts';
 import type {
   NodeReport,
   RecoveryStatus,
@@ -12,6 +11,7 @@ import type {
   StatusNotice,
 } from '../../contract/status.ts';
 import { explainWaiting, isHeldWithin, waitingText } from '../../member/wording/conditions.ts';
+import { noticesOf } from '../../member/wording/notices.ts';
 import { furtherStepsHint, safeStepsIfCutOff } from '../../member/wording/outageSteps.ts';
 import { isRoutineWait } from '../leaveProgress.ts';
 import { colourByTone, type Tone } from './terminal.ts';

@@ -13,8 +13,8 @@ import type {
   PoolMap,
 } from '../../contract/status.ts';
 import { type Badge, badgesOf } from '../../map/badges.ts';
+import { ownedText, rangesByHost, rangesText } from '../../map/hostSpace.ts';
 import type { KnownDuplicate } from '../../member/wording/duplicates.ts';
-import { ownedText, rangesByHost, rangesText } from '../../member/wording/hostSpace.ts';
 import { withPrefixLength } from '../../support/addresses.ts';
 import { formatCount, plural, shortId } from '../../support/text.ts';
 import { colourByIndex, colourByTone, type Screen, table } from './terminal.ts';

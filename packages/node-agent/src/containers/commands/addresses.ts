@@ -16,7 +16,6 @@ import type {
   LeakReport,
   ReleaseReport,
 } from '../../contract/addresses.ts';
-import { missingMemberText, staleDurableNamesText } from '../../contract/clusterTexts.ts';
 import type {
   AddressPage,
   ClusterAddress,
@@ -24,6 +23,7 @@ import type {
 } from '../../contract/clusterView.ts';
 import type { DurableList } from '../../contract/durable.ts';
 import { durableOnlyAddressRow } from '../../contract/sharedRows.ts';
+import { missingMemberText, staleDurableNamesText } from '../../member/wording/clusterTexts.ts';
 import {
   isMac,
   isUnnamed,

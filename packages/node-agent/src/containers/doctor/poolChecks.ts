@@ -4,11 +4,11 @@ import type { Condition } from '@hedgerow/core/internal/diagnostics';
 import type { Facts } from '../../cli/doctor/facts.ts';
 import { type Finding, okFinding, skippedFinding, toFinding } from '../../cli/doctor/findings.ts';
 import { agentAdvice } from '../../cli/doctor/messages.ts';
-import { overlapOutage } from '../../member/wording/overlapOutage.ts';
 import { hostsBehind } from '../../network/doctor/shadowedAddresses.ts';
 import { isDriverlessOverlap } from '../../runtimes/doctor/driverlessNetworks.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { formatList } from '../../support/text.ts';
+import { overlapOutage } from '../status/overlapOutage.ts';
 
 /** Warnings that other checks than `checkOverlaps` report, apart from those about names. */
 const warningsCheckedElsewhere: ReadonlySet<string> = new Set([

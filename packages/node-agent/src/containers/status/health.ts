@@ -2,12 +2,12 @@
 import { formatAddress, overlaps, prefixOf } from '@hedgerow/core/address';
 import type { HealthFacts } from '../../member/feature.ts';
 import { maxHealthItems } from '../../member/status/nodeHealth.ts';
-import { overlapOutage } from '../../member/wording/overlapOutage.ts';
 import { validAddresses } from '../../support/addresses.ts';
 import { answersTcp } from '../../support/answersTcp.ts';
 import { probeNetwork } from '../../support/holderNames.ts';
 import type { Host } from '../host.ts';
 import { addressLocation } from '../locations.ts';
+import { overlapOutage } from './overlapOutage.ts';
 
 /** The health of a host that writes routes. It omits containers that do not answer their own host, because their silence proves nothing. */
 export async function routedHostHealth(host: Host): Promise<HealthFacts> {

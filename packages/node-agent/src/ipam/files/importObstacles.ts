@@ -8,13 +8,13 @@ import { containing, durableKey, maxDurableAddresses } from '@hedgerow/core/inte
 import { maxNames } from '@hedgerow/core/internal/nameLog';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { servesZone } from '@hedgerow/core/internal/pool';
-import { missingMemberText } from '../../contract/clusterTexts.ts';
 import type { ClusterAddress, ClusterViewMethods } from '../../contract/clusterView.ts';
 import type { DurableConflict, DurableImportOptions } from '../../contract/durableFiles.ts';
 import { unavailableOnMember } from '../../member/addresses/localPools.ts';
 import type { UnavailablePrefix } from '../../member/addresses/unavailable.ts';
 import type { Parts } from '../../member/runtime/parts.ts';
 import { durablePools } from '../../member/runtime/poolKinds.ts';
+import { missingMemberText } from '../../member/wording/clusterTexts.ts';
 import { nameOrId } from '../../support/text.ts';
 import { eachInTurns } from '../../support/turns.ts';
 import { whyNotImportable, whyUnavailable } from '../names/adoption.ts';

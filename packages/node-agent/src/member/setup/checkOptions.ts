@@ -6,7 +6,6 @@ import { defaultTuning } from '@hedgerow/core/internal/cluster';
 import { maxOfflineBlocks } from '@hedgerow/core/internal/cluster/contract';
 import { isValidZone, maxAnnounced, maxDialLength } from '@hedgerow/core/internal/entries';
 import * as z from 'zod';
-import { forgetAfterProblem } from '../../contract/advice.ts';
 import type { AgentOptions } from '../../contract/agent.ts';
 import type { Log } from '../../contract/log.ts';
 import { routeModes, routingLimits } from '../../contract/routing.ts';
@@ -18,6 +17,7 @@ import {
   optional,
   required,
 } from '../../support/options.ts';
+import { forgetAfterProblem } from '../wording/forgetAfter.ts';
 
 const tooManyText = `must have at most ${maxAnnounced} entries`;
 

@@ -2,13 +2,9 @@ import { must } from '@hedgerow/core';
 import { enclosingPrefix, parseAddress } from '@hedgerow/core/address';
 import { parsePoolSpec } from '@hedgerow/core/internal/pool';
 import { expect, test } from 'vitest';
-import type { HostNetwork } from '../../containers/networks/networks.ts';
-import { hostRoutes } from '../../containers/networks/networks.ts';
-import {
-  foreignNetworks,
-  overlapWarnings,
-  withCalicoRoutes,
-} from '../../containers/networks/overlaps.ts';
+import type { HostNetwork } from '../networks/networks.ts';
+import { hostRoutes } from '../networks/networks.ts';
+import { foreignNetworks, overlapWarnings, withCalicoRoutes } from '../networks/overlaps.ts';
 import { overlapOutage } from './overlapOutage.ts';
 
 function device(name: string, text: string, length: number): HostNetwork {

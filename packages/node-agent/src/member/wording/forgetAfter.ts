@@ -1,4 +1,4 @@
-// Messages that both the agent and the command line give.
+/** The check of `forgetAfterMs`, which the agent and the command line share. */
 import { silentHeartbeats } from '@hedgerow/core/internal/register';
 
 /** Explains why `forgetAfterMs` is not a valid `forgetAfterMs`. Undefined if it is valid or not set. */

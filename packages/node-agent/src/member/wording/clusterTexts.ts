@@ -1,6 +1,7 @@
 /** The wording of cluster-wide reports, which the commands and the live map share. */
-import { nameOrId } from '../support/text.ts';
-import type { MissingMember } from './clusterView.ts';
+
+import type { MissingMember } from '../../contract/clusterView.ts';
+import { nameOrId } from '../../support/text.ts';
 
 /** The fields of `PoolTotals` with their labels, in the order of display. */
 export const poolTotalLabels = [

@@ -1,6 +1,6 @@
 /** Sorts the warnings and the advice of a status by their subject. */
 import { membershipCodes } from '@hedgerow/core/internal/diagnostics';
-import type { Status, StatusNotice } from './status.ts';
+import type { Status, StatusNotice } from '../../contract/status.ts';
 
 /** The notices about this host, and those about the cluster's membership. */
 export function noticesOf({

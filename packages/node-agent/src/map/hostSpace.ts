@@ -3,8 +3,8 @@
 
 import { type Cidr, formatPrefix, mergePrefixes, prefixOf } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
-import type { MapPiece, PoolMap } from '../../contract/status.ts';
-import { formatList } from '../../support/text.ts';
+import type { MapPiece, PoolMap } from '../contract/status.ts';
+import { formatList } from '../support/text.ts';
 
 /** Owned space can have hundreds of fragments, and the picture beside the list shows them all. */
 const maxOwnedPrefixes = 4;
