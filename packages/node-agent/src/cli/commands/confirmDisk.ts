@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { callAgent, type DiskConfirmation } from '../../api/index.ts';
+import { waitUntil } from '../../support/waitUntil.ts';
 import { neededDiskConfirmation } from '../diskOverride.ts';
 import { confirm, printResult } from '../output.ts';
 import type { CommandSpec } from './types.ts';
@@ -60,11 +61,10 @@ export const confirmDisk: CommandSpec = {
 
 /** Waits until the API answers again. The agent closes it as soon as it has accepted the confirmation. */
 async function waitForRestart(runDir: string): Promise<Result<void>> {
-  const deadlineMs = performance.now() + restartTimeoutMs;
-  while (performance.now() < deadlineMs) {
-    await sleep(pollIntervalMs);
-    if ((await callAgent(runDir, 'GET /v1/status')).ok) return ok(undefined);
-  }
+  await sleep(pollIntervalMs);
+  const isAnswering = async (): Promise<boolean> => (await callAgent(runDir, 'GET /v1/status')).ok;
+  if (await waitUntil(isAnswering, { timeoutMs: restartTimeoutMs, intervalMs: pollIntervalMs }))
+    return ok(undefined);
   return refuse(
     'timeout',
     'The agent has not restarted after the confirmation. Read its log: "journalctl -u hedgerow".',

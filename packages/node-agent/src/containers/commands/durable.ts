@@ -1,6 +1,5 @@
 /** `hedgerow addr add` and `addr rm`: durable allocations. */
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import { refuse } from '@hedgerow/core';
 import { agentSocketPath, startWaitMs, wasJustStarted } from '@hedgerow/core/internal/claims';
 import { callAgent } from '../../api/index.ts';
@@ -9,6 +8,7 @@ import type { CommandSpec } from '../../cli/commands/types.ts';
 import { collectRepeatedFlag } from '../../cli/options.ts';
 import type { DurableAllocation } from '../../contract/durable.ts';
 import { isSocketListening } from '../../support/sockets.ts';
+import { waitUntil } from '../../support/waitUntil.ts';
 import { nodeHost } from '../allocator/context.ts';
 import { blockAvailability } from '../blockAvailability.ts';
 
@@ -23,12 +23,12 @@ const notUtf8Refusal = refuse(
 
 /** Waits for an agent that systemd has just started, because scripts request their addresses at boot. */
 async function waitForAgentStart(runDir: string): Promise<void> {
-  const deadlineMs = performance.now() + startWaitMs;
-  while (performance.now() < deadlineMs && wasJustStarted(nodeHost, runDir)) {
-    if (blockAvailability(runDir) !== 'none' && (await isSocketListening(agentSocketPath(runDir))))
-      return;
-    await sleep(100);
-  }
+  const isUp = async (): Promise<boolean> =>
+    blockAvailability(runDir) !== 'none' && isSocketListening(agentSocketPath(runDir));
+  await waitUntil(() => !wasJustStarted(nodeHost, runDir) || isUp(), {
+    timeoutMs: startWaitMs,
+    intervalMs: 100,
+  });
 }
 
 interface AddFlags {

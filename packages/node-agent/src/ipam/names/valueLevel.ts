@@ -1,11 +1,12 @@
 /** Keeps values and updates out of the name log until every member can read them. An older replica would drop a value. */
-import { setTimeout as sleep } from 'node:timers/promises';
+
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { nameValueLevel } from '@hedgerow/core/internal/membership';
 import { checkFeatureLevel } from '../../member/admission/levels.ts';
 import type { Parts } from '../../member/runtime/parts.ts';
-import type { WaitOptions } from './nameLog.ts';
+import { waitUntil } from '../../support/waitUntil.ts';
 import { sharedNamesOf } from '../state.ts';
+import type { WaitOptions } from './nameLog.ts';
 
 type Dependencies = Pick<Parts, 'audience' | 'env' | 'shell' | 'features'>;
 
@@ -28,11 +29,10 @@ export async function awaitValueSupport(
   parts: Dependencies,
   { waitMs = announcementTimeoutMs, signal }: WaitOptions,
 ): Promise<Result<void>> {
-  const untilMs = parts.env.nowMs + Math.min(waitMs, announcementTimeoutMs);
-  while (!signal?.aborted) {
-    const checked = checkValueSupport(parts);
-    if (checked.ok || parts.env.nowMs >= untilMs) return checked;
-    await sleep(pollMs);
-  }
+  await waitUntil(() => signal?.aborted || checkValueSupport(parts).ok, {
+    timeoutMs: Math.min(waitMs, announcementTimeoutMs),
+    intervalMs: pollMs,
+  });
+  if (!signal?.aborted) return checkValueSupport(parts);
   return refuse('aborted', 'The caller stopped waiting; nothing was changed.');
 }

@@ -1,11 +1,12 @@
 /** An operator confirms a checkpoint that this node cannot confirm itself. */
-import { setTimeout as sleep } from 'node:timers/promises';
+
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { checkpointStatus, isCheckpointRefused } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { CheckpointMethods, CheckpointReport } from '../../contract/checkpoints.ts';
 import type { NamedMember } from '../../contract/members.ts';
 import { checkOptions, required } from '../../support/options.ts';
+import { waitUntil } from '../../support/waitUntil.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { namedMember } from '../status/peers.ts';
 import { type MethodContext, refuseStopped } from './guard.ts';
@@ -39,13 +40,13 @@ async function takeCheckpoint(
     return isRefused ? refuseForgottenCheckpoint() : refuseNotOffered(before);
   }
   parts.shell.dispatch({ type: 'takeCheckpoint', id });
-  const deadlineMs = performance.now() + adoptTimeoutMs;
-  while (!stopSignal.aborted && performance.now() < deadlineMs) {
-    const current = checkpointReport(parts);
-    if (current.id !== before.id) return ok(current);
-    await sleep(pollIntervalMs);
-  }
+  const isTaken = (): boolean => checkpointReport(parts).id !== before.id;
+  await waitUntil(() => stopSignal.aborted || isTaken(), {
+    timeoutMs: adoptTimeoutMs,
+    intervalMs: pollIntervalMs,
+  });
   if (stopSignal.aborted) return refuseStopped();
+  if (isTaken()) return ok(checkpointReport(parts));
   return refuse(
     'not-taken',
     'This host has not taken the checkpoint yet: its database cannot be written, or a change of what it owns waits for its guardians. ' +

@@ -7,6 +7,7 @@ import { readdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { textOrEmpty } from '../../support/files.ts';
+import { waitUntil } from '../../support/waitUntil.ts';
 
 /** How long to wait for a container runtime to notice a rewritten network file. */
 const reloadDelayMs = 1_000;
@@ -18,22 +19,22 @@ const pollIntervalMs = 100;
  * named `ignoredPlugin`. Code: `busy`.
  */
 export async function waitForRunningAdds(ignoredPlugin?: string): Promise<Result<void>> {
-  const startMs = performance.now();
   await sleep(reloadDelayMs);
   let pendingAdds = runningAdds(
     readdirSync('/proc').filter((name) => /^\d+$/.test(name)),
     ignoredPlugin,
   );
-  while (pendingAdds.length > 0) {
-    if (performance.now() - startMs > addTimeoutMs) {
-      return refuse(
-        'busy',
-        `A CNI plugin (process ${pendingAdds[0]}) has been adding a container for over ${addTimeoutMs / 1000} s, and its address cannot ` +
-          'be seen yet. The addresses stay fenced. Run this command again when that process has ended.',
-      );
-    }
-    await sleep(pollIntervalMs);
+  function haveEnded(): boolean {
     pendingAdds = runningAdds(pendingAdds, ignoredPlugin);
+    return pendingAdds.length === 0;
+  }
+  const timeoutMs = addTimeoutMs - reloadDelayMs;
+  if (!(await waitUntil(haveEnded, { timeoutMs, intervalMs: pollIntervalMs }))) {
+    return refuse(
+      'busy',
+      `A CNI plugin (process ${pendingAdds[0]}) has been adding a container for over ${addTimeoutMs / 1000} s, and its address cannot ` +
+        'be seen yet. The addresses stay fenced. Run this command again when that process has ended.',
+    );
   }
   return ok(undefined);
 }
