@@ -19,6 +19,10 @@ import { until } from '../support/until.ts';
 const { dirOf, open, add, warned } = useRangePeers();
 const entry = fileURLToPath(new URL('../../packages/node-agent/src/index.ts', import.meta.url));
 
+/** The files that inspect or change the machine. */
+const hostCode =
+  /\/src\/((network|dns|runtimes|containers\/(lan|leaks|networks))\/.*|containers\/createHost)\.ts/;
+
 const lacksStrace = requires({ binaries: ['strace'] });
 
 /** Opens a member once with each of these options, and returns the system calls on files. */
@@ -64,10 +68,8 @@ it.skipIf(lacksStrace).each(['openRanges', 'openIpam'])(
     const calls = await traceOpening(name, [{ runDir: dirOf('run') }, {}]);
     expect(writesOutside(calls)).toEqual([]);
     expect(programsOf(calls)).toEqual([]);
-    expect(calls.some((call) => call.includes('/src/agent/createAgent.ts'))).toBe(true);
-    expect(
-      calls.filter((call) => /\/src\/host\/(?!machine).*\.ts|\/run\/hedgerow/.test(call)),
-    ).toEqual([]);
+    expect(calls.some((call) => call.includes('/src/member/startMember.ts'))).toBe(true);
+    expect(calls.filter((call) => hostCode.test(call) || call.includes('/run/hedgerow'))).toEqual([]);
   },
   120_000,
 );
@@ -99,6 +101,7 @@ it.skipIf(lacksStrace)(
     const calls = await traceOpening('openIpam', [{ runDir: dirOf('run') }]);
     expect(existsSync(dirOf('run/agent.json'))).toBe(true);
     expect(existsSync(names)).toBe(true);
+    expect(calls.some((call) => hostCode.test(call))).toBe(true);
     // `mkdir -p` also tries the parent, which exists.
     expect(writesOutside(calls).filter((call) => !call.includes(`"${dirOf('')}"`))).toEqual([]);
     expect(programsOf(calls).filter((call) => /nft|tables|-batch/.test(call))).toEqual([]);

@@ -80,16 +80,20 @@ const examples: Readonly<Record<keyof typeof rules, Examples>> = {
   memberImports: {
     bad: [
       {
-        'packages/node-agent/src/index.ts': "export { a } from './library/a.ts';",
-        'packages/node-agent/src/library/a.ts': "import { a } from '../host/dns/a.ts';",
+        'packages/node-agent/src/entries/openRanges.ts': "await import('../library/a.ts');",
+        'packages/node-agent/src/library/a.ts': "import { a } from '../dns/a.ts';",
       },
-      { 'packages/node-agent/src/agent/createAgent.ts': "import { a } from './createHost.ts';" },
+      {
+        'packages/node-agent/src/entries/openIpam.ts':
+          "import { a } from '../containers/createHost.ts';",
+      },
+      { 'packages/node-agent/src/entries/openIpam.ts': "await import('../containers/leaks/a.ts');" },
     ],
     good: [
       {
-        'packages/node-agent/src/agent/createAgent.ts':
-          "import type { a } from '../host/dns/a.ts'; await import('./createHost.ts');",
-        'packages/node-agent/src/agent/createHost.ts': "import { a } from '../host/dns/a.ts';",
+        'packages/node-agent/src/entries/openIpam.ts':
+          "import type { a } from '../dns/a.ts'; await import('../containers/createHost.ts');",
+        'packages/node-agent/src/containers/createHost.ts': "import { a } from './leaks/a.ts';",
       },
     ],
   },

@@ -3,18 +3,30 @@ import { imports, problem, type Rule } from '../source.ts';
 
 const source = 'packages/node-agent/src';
 /** What a replica or a peer loads. */
-const entries = ['index.ts', 'agent/createAgent.ts'].map((file) => `${source}/${file}`);
-/** The one way to the code of a host, which only an `import()` may take. */
-const hostEntry = `${source}/agent/createHost.ts`;
+const entries = ['openIpam.ts', 'openRanges.ts'].map((file) => `${source}/entries/${file}`);
+/** The ways to the code of a host, which only an `import()` may take. */
+const hostEntries = ['containers/createHost.ts', 'migration/watchMigrations.ts'].map(
+  (file) => `${source}/${file}`,
+);
 
-/** `member/machine/` only reads the name, the ids and the addresses of the machine, which every member needs. */
+/** The folders below `source` whose code inspects or changes the machine. */
+const hostFolders = [
+  'containers/lan',
+  'containers/leaks',
+  'containers/networks',
+  'dns',
+  'kubernetes',
+  'network',
+  'runtimes',
+];
+
 function isHostCode(path: string): boolean {
-  return path === hostEntry || (path.startsWith(`${source}/host/`) && !path.includes('/machine/'));
+  return hostEntries.includes(path) || hostFolders.some((folder) => path.startsWith(`${source}/${folder}/`));
 }
 
 /** A library member cannot touch its machine, because it loads no code that does. */
 export const memberImports: Rule = {
-  says: 'the code of all kinds of agent reaches host/ only through the import() of createHost.ts',
+  says: 'openIpam and openRanges reach the code of a host only through the import() of its entries',
   check(files) {
     const byPath = new Map(files.map((file) => [file.path, file]));
     const reached = new Set(entries);
@@ -27,8 +39,8 @@ export const memberImports: Rule = {
         if (isType || !/^\..*\.ts$/.test(from)) continue;
         const target = posix.join(posix.dirname(path), from);
         if (!isHostCode(target)) reached.add(target);
-        else if (target !== hostEntry || node.type !== 'ImportExpression')
-          problems.push(problem(file, node.start, `reach ${from} through parts.host`));
+        else if (!hostEntries.includes(target) || node.type !== 'ImportExpression')
+          problems.push(problem(file, node.start, `import ${from} only in code that a host loads on demand`));
       }
     }
     return problems;
