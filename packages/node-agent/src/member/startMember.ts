@@ -46,7 +46,7 @@ export interface StartedMember {
 export async function startMember(
   options: AgentOptions,
   features: readonly FeatureSpec[],
-  role?: StartOptions,
+  setup: StartOptions = {},
 ): Promise<Result<StartedMember>> {
   const checked = checkAgentOptions(options);
   if (!checked.ok) return checked;
@@ -55,12 +55,12 @@ export async function startMember(
   const state = openState(options.stateDir);
   if (!state.ok) return state;
   await nextTurn();
-  const parts = await openParts(withMultiaddrs(options), state.value, features, role);
+  const parts = await openParts(withMultiaddrs(options), state.value, features, setup);
   if (!parts.ok) {
     state.value.store.close();
     return parts;
   }
-  const agent = await run(parts.value, role);
+  const agent = await run(parts.value, setup);
   if (!agent.ok) {
     await stopParts(parts.value, agent.error.message);
     return agent;
@@ -73,10 +73,10 @@ export async function openParts(
   options: AgentOptions,
   state: OpenedState,
   specs: readonly FeatureSpec[],
-  role?: StartOptions,
+  setup: StartOptions = {},
 ): Promise<Result<Parts>> {
-  const roleCheck = role?.checkState?.(state);
-  if (roleCheck?.ok === false) return roleCheck;
+  const entryCheck = setup.checkState?.(state);
+  if (entryCheck?.ok === false) return entryCheck;
   const earlierStarts = loadBootNonces(state.store);
   if (!earlierStarts.ok) return earlierStarts;
   const hasRun = earlierStarts.value.length > 0;
@@ -88,12 +88,12 @@ export async function openParts(
   const node = openNode(
     options,
     state,
-    role?.audience ?? operatorAudience(),
+    setup.audience ?? operatorAudience(),
     loadRanges,
-    role?.kind,
+    setup.kind,
   );
   if (!node.ok) return node;
-  const parts = await assembleParts(node.value, role?.polls, memberTasks);
+  const parts = await assembleParts(node.value, setup.polls, memberTasks);
   if (!parts.ok) return parts;
   for (const spec of specs) {
     const feature = await spec.open(parts.value, hasRun);
@@ -104,7 +104,7 @@ export async function openParts(
   return parts;
 }
 
-async function run(parts: Parts, role: StartOptions | undefined): Promise<Result<Agent>> {
+async function run(parts: Parts, setup: StartOptions): Promise<Result<Agent>> {
   const notLeftCheck = await checkNotLeft(parts);
   if (!notLeftCheck.ok) return notLeftCheck;
   const startInput = buildStartInput(parts);
@@ -113,7 +113,7 @@ async function run(parts: Parts, role: StartOptions | undefined): Promise<Result
   // Withhold the addresses that are live without an allocation, before any member can request space.
   await parts.blocks.scan();
   await nextTurn();
-  await role?.release?.();
+  await setup.release?.();
   const listening = await parts.transport.start();
   if (!listening.ok) return listening;
   const existingBlocks = parts.blocks.discover();

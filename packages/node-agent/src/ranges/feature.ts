@@ -1,7 +1,7 @@
 /** Hands the member's blocks to a program, as its ranges. */
 import { ok, refuse } from '@hedgerow/core';
 import { maxOfflineBlocks } from '@hedgerow/core/internal/cluster/contract';
-import { type Feature, noBlockUser } from '../member/feature.ts';
+import { noBlockUser } from '../member/feature.ts';
 import { rangePools } from '../member/runtime/poolKinds.ts';
 import type { FeatureSpec } from '../member/startMember.ts';
 import { peerAnnouncing } from './announcing.ts';
@@ -13,6 +13,7 @@ import { OwnRanges } from './ownRanges.ts';
 import { rangePoolRules } from './poolRules.ts';
 import { markPeerState } from './stateKind.ts';
 import { rangeAddresses, withRangeUsage } from './views.ts';
+import type { RangesFeature } from './peer.ts';
 
 /** The feature of a peer, which publishes `value`, a JSON text. Codes: `state-kind`, `state-damaged`. */
 export function ranges(value: string | undefined): FeatureSpec {
@@ -21,14 +22,14 @@ export function ranges(value: string | undefined): FeatureSpec {
     open(parts) {
       const own = OwnRanges.open(parts, value);
       if (!own.ok) return own;
-      parts.ranges = own.value;
       return ok(rangesFeature(own.value, new KindWatcher(parts)));
     },
   };
 }
 
-function rangesFeature(own: OwnRanges, kinds: KindWatcher): Feature {
+function rangesFeature(own: OwnRanges, kinds: KindWatcher): RangesFeature {
   return {
+    ownRanges: own,
     blocks: {
       ...noBlockUser,
       pools: () => rangePools(own.node),

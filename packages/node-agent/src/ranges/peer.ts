@@ -7,6 +7,12 @@ import type { RunningMember } from '../library/runningMember.ts';
 import { nameOrId } from '../support/text.ts';
 import { transferTimeoutMs } from './incomingTransfers.ts';
 import type { OwnRanges } from './ownRanges.ts';
+import type { Feature } from '../member/feature.ts';
+
+/** The running feature of a peer. */
+export interface RangesFeature extends Feature {
+  readonly ownRanges: OwnRanges;
+}
 
 /** What the methods of `Ranges` share. */
 export interface Peer extends RunningMember {
@@ -15,7 +21,7 @@ export interface Peer extends RunningMember {
 
 /** Finds the ranges of a member that runs `ranges()`. */
 export function peerOf(running: RunningMember): Peer {
-  const { ranges } = running.parts;
+  const ranges = running.parts.features.find((each): each is RangesFeature => 'ownRanges' in each)?.ownRanges;
   if (ranges === undefined) throw new Error('a peer started without ranges');
   return { ...running, ranges, nextChange: () => nextStep({ ranges }) };
 }

@@ -65,7 +65,6 @@ export function readinessOf(
     | 'library'
     | 'options'
     | 'pools'
-    | 'ranges'
     | 'shell'
     | 'reports'
     | 'transport'

@@ -11,7 +11,6 @@ import type { Versioned } from '@hedgerow/core/internal/register';
 import type { AgentEvents, AgentOptions } from '../../contract/agent.ts';
 import type { LeaveReport } from '../../contract/departures.ts';
 import type { Log } from '../../contract/log.ts';
-import type { OwnRanges } from '../../ranges/ownRanges.ts';
 import type { GuestTracker } from '../admission/access.ts';
 import type { MemberPoll, PreSharedKeys } from '../admission/preSharedKeys.ts';
 import type { Audience } from '../audience.ts';
@@ -70,7 +69,6 @@ export interface Parts extends StoredNode {
   readonly features: Feature[];
   /** The feature that uses this member's blocks. */
   blocks: BlockUser;
-  ranges?: OwnRanges | undefined;
   /** The current pools whose containers this agent serves; see also `poolKinds.ts`. An authority may change them at any time. */
   readonly pools: readonly Pool[];
   readonly transport: Transport;

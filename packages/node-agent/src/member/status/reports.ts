@@ -55,7 +55,6 @@ export type StatusSources = Pick<
   | 'host'
   | 'audience'
   | 'library'
-  | 'ranges'
   | 'genesis'
   | 'name'
   | 'options'
