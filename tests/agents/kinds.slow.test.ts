@@ -69,7 +69,9 @@ it.skipIf(lacksStrace).each(['openRanges', 'openIpam'])(
     expect(writesOutside(calls)).toEqual([]);
     expect(programsOf(calls)).toEqual([]);
     expect(calls.some((call) => call.includes('/src/member/startMember.ts'))).toBe(true);
-    expect(calls.filter((call) => hostCode.test(call) || call.includes('/run/hedgerow'))).toEqual([]);
+    expect(calls.filter((call) => hostCode.test(call) || call.includes('/run/hedgerow'))).toEqual(
+      [],
+    );
   },
   120_000,
 );

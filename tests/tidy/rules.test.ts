@@ -87,7 +87,9 @@ const examples: Readonly<Record<keyof typeof rules, Examples>> = {
         'packages/node-agent/src/entries/openIpam.ts':
           "import { a } from '../containers/createHost.ts';",
       },
-      { 'packages/node-agent/src/entries/openIpam.ts': "await import('../containers/leaks/a.ts');" },
+      {
+        'packages/node-agent/src/entries/openIpam.ts': "await import('../containers/leaks/a.ts');",
+      },
     ],
     good: [
       {

@@ -21,7 +21,10 @@ const hostFolders = [
 ];
 
 function isHostCode(path: string): boolean {
-  return hostEntries.includes(path) || hostFolders.some((folder) => path.startsWith(`${source}/${folder}/`));
+  return (
+    hostEntries.includes(path) ||
+    hostFolders.some((folder) => path.startsWith(`${source}/${folder}/`))
+  );
 }
 
 /** A library member cannot touch its machine, because it loads no code that does. */
@@ -40,7 +43,9 @@ export const memberImports: Rule = {
         const target = posix.join(posix.dirname(path), from);
         if (!isHostCode(target)) reached.add(target);
         else if (!hostEntries.includes(target) || node.type !== 'ImportExpression')
-          problems.push(problem(file, node.start, `import ${from} only in code that a host loads on demand`));
+          problems.push(
+            problem(file, node.start, `import ${from} only in code that a host loads on demand`),
+          );
       }
     }
     return problems;

@@ -13,10 +13,7 @@ import type {
 } from '../contract/addresses.ts';
 import type { Agent } from '../contract/agent.ts';
 import type { ForeignStatus } from '../contract/status.ts';
-import {
-  findOwner,
-  locateAddress,
-} from '../member/addresses/addressViews.ts';
+import { findOwner, locateAddress } from '../member/addresses/addressViews.ts';
 import type { AddressReportMethods } from '../member/addresses/methods.ts';
 import { effectiveHeldAddresses } from '../member/addresses/unavailable.ts';
 import { isExcluded } from '../member/machine/poolAddresses.ts';
@@ -24,6 +21,7 @@ import { type MethodContext, parseFlags, refuseStopped } from '../member/operati
 import type { Parts } from '../member/runtime/parts.ts';
 import { detach } from '../support/bugs.ts';
 import { checkStrictOptions, type OptionSchemas, optional, required } from '../support/options.ts';
+import { addressOptionSchemas } from '../support/requestSchemas.ts';
 import { allocate as allocateOn } from './allocator/allocate.ts';
 import { release as releaseOn } from './allocator/allocations.ts';
 import { type AllocatorContext, nodeHost } from './allocator/context.ts';
@@ -32,7 +30,6 @@ import type { Host } from './host.ts';
 import { addressLocation, runLocation } from './locations.ts';
 import { drainAddTimings } from './rundir/addTimings.ts';
 import type { WatchedHost, Watchers } from './watchers.ts';
-import { addressOptionSchemas } from '../support/requestSchemas.ts';
 
 /** Creates the agent's methods for the addresses of containers. A member may get its host while it runs. */
 export function containerMethods(
@@ -41,7 +38,8 @@ export function containerMethods(
 ): Omit<AddressMethods, keyof AddressReportMethods> & Pick<Agent, 'takeAdds'> {
   const runDirectory = currentHost()?.runDirectory;
   const guardedRelease = guard(
-    (_, address: string, isForced?: boolean) => releaseAddress(parts, currentHost(), address, isForced),
+    (_, address: string, isForced?: boolean) =>
+      releaseAddress(parts, currentHost(), address, isForced),
     { address: required.string, force: optional.boolean },
   );
   return {
@@ -72,7 +70,10 @@ export function containerMethods(
       const result = parseFlags<{ force?: boolean }>([options], { force: optional.boolean });
       return result.ok ? guardedRelease(address, result.value.force) : result;
     },
-    dropName: guard((_, address: string) => dropStickyName(parts, currentHost()?.pools ?? [], address), { address: required.string }),
+    dropName: guard(
+      (_, address: string) => dropStickyName(parts, currentHost()?.pools ?? [], address),
+      { address: required.string },
+    ),
     allocate: async (request) => {
       if (stopSignal.aborted) return refuseStopped();
       const result = await allocate(parts, currentHost(), request, stopSignal);
@@ -84,7 +85,12 @@ export function containerMethods(
 }
 
 /** Releases an address on this node. Refusals: `address`, `unknown`, and those of `releaseAllocation`. */
-function releaseAddress(parts: Parts, host: WatchedHost | undefined, text: string, isForced = false): Result<ReleaseReport> {
+function releaseAddress(
+  parts: Parts,
+  host: WatchedHost | undefined,
+  text: string,
+  isForced = false,
+): Result<ReleaseReport> {
   const located = locateAddress(parts, text);
   if (!located.ok) return located;
   const { address, pool } = located.value;

@@ -10,26 +10,22 @@ import type {
   IpamScope,
 } from '../contract/ipam.ts';
 import type { PoolReport } from '../contract/pools.ts';
+import { checkName } from '../library/checkName.ts';
 import { endOnReturn } from '../library/endOnReturn.ts';
 import { refuseAborted, refuseClosed, refuseRemoved, withPublicCode } from '../library/errors.ts';
 import { foundingPools } from '../library/foundingPools.ts';
 import { becomeOperator, createInvitation, type Membership } from '../library/invitation.ts';
-import { durablePoolKind } from './poolKind.ts';
-import { removeReplicas } from './removeReplica.ts';
 import type { RunningMember } from '../library/runningMember.ts';
 import { setPool } from '../library/setPool.ts';
 import { withoutUndefined } from '../library/withoutUndefined.ts';
-import {
-  checkStrictOptions,
-  type OptionSchemas,
-  optional,
-} from '../support/options.ts';
+import { checkStrictOptions, type OptionSchemas, optional } from '../support/options.ts';
 import { allocateInDefaultPools } from './defaultPools.ts';
 import { exportOptionSchemas } from './files/durableExport.ts';
 import { withoutFallbackMark } from './files/formats/poolDefinitions.ts';
 import { importOptionSchemas } from './files/methods.ts';
+import { durablePoolKind } from './poolKind.ts';
+import { removeReplicas } from './removeReplica.ts';
 import { watchChanges } from './watchChanges.ts';
-import { checkName } from '../library/checkName.ts';
 
 const scopeOptionSchemas = { pools: optional.strings, signal: optional.signal } as const;
 

@@ -4,7 +4,6 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Agent } from '../contract/agent.ts';
 import { createForgetter } from '../library/forgetLost.ts';
 import { becomeOperator } from '../library/invitation.ts';
-import { removeReplica } from './removeReplica.ts';
 import { isLeavingOrRemoved, recordEntryHolders } from '../library/replicas/answer.ts';
 import { withLoop } from '../library/replicas/background.ts';
 import { clusterAnswers, unanimousMembers } from '../library/replicas/decide.ts';
@@ -13,6 +12,7 @@ import { pollReplicas } from '../library/replicas/poll.ts';
 import type { LocalReplica } from '../library/replicas/self.ts';
 import type { RunningMember } from '../library/runningMember.ts';
 import { reportBug } from '../support/bugs.ts';
+import { removeReplica } from './removeReplica.ts';
 
 /** The pause between rounds, in milliseconds. A round polls only while the members differ from the list. */
 const roundIntervalMs = 2_000;

@@ -3,8 +3,6 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Agent } from '../contract/agent.ts';
 import type { ForgetReport } from '../contract/departures.ts';
 import type { IpamRemoval } from '../contract/ipam.ts';
-import { nameOrId } from '../support/text.ts';
-import { warnProgram } from '../support/warnProgram.ts';
 import { refuseAborted } from '../library/errors.ts';
 import { createForgetter } from '../library/forgetLost.ts';
 import {
@@ -14,8 +12,15 @@ import {
   movedVolumeAdvice,
   needsAloneOption,
 } from '../library/quorumAdvice.ts';
+import {
+  type AdvanceRemoval,
+  findLostReplica,
+  refuseAmbiguous,
+  waitUntilRemoved,
+} from '../library/removal.ts';
 import type { RunningMember } from '../library/runningMember.ts';
-import { type AdvanceRemoval, findLostReplica, refuseAmbiguous, waitUntilRemoved } from '../library/removal.ts';
+import { nameOrId } from '../support/text.ts';
+import { warnProgram } from '../support/warnProgram.ts';
 
 /** Implements `Ipam.remove`. */
 export async function removeReplicas(

@@ -11,12 +11,12 @@ import { checkCanServe } from './canServe.ts';
 import { refuseAborted } from './errors.ts';
 import { joinOrFoundCluster } from './firstStart.ts';
 import { becomeOperator } from './invitation.ts';
+import type { OpenSteps } from './openSteps.ts';
 import type { Settings } from './options.ts';
 import { type RunningMember, runMember } from './runningMember.ts';
 import { withStartLock } from './startLock.ts';
 import { openFunctions } from './terms.ts';
 import { waitForGuardians } from './untilGuarded.ts';
-import type { OpenSteps } from './openSteps.ts';
 
 /** A new replica waits this many milliseconds to become part of the quorum. */
 const firstStartTimeoutMs = 60_000;
@@ -38,7 +38,9 @@ export async function openMember(
   if (options.signal?.aborted) return refuseAborted();
   const nameCheck = checkNewName(settings);
   if (!nameCheck.ok) return nameCheck;
-  const running = await withStartLock(settings.agent.stateDir, () => start(settings, options, steps));
+  const running = await withStartLock(settings.agent.stateDir, () =>
+    start(settings, options, steps),
+  );
   if (!running.ok) return running;
   const { agent, membership } = running.value;
   const createCheck = checkCreateIsNeeded(agent, settings, options);
@@ -57,7 +59,11 @@ export async function openMember(
   return running;
 }
 
-async function start(settings: Settings, options: IpamOptions, steps: OpenSteps): Promise<Result<RunningMember>> {
+async function start(
+  settings: Settings,
+  options: IpamOptions,
+  steps: OpenSteps,
+): Promise<Result<RunningMember>> {
   const { list, agent, role, invitation } = settings;
   const isNew = checkStateDirUnused(agent.stateDir).ok;
   const serverCheck = isNew ? await checkCanServe(settings) : ok(undefined);

@@ -24,11 +24,10 @@ import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Agent } from '../contract/agent.ts';
 import type { Status } from '../contract/status.ts';
 import type { DurablePoolViews } from './addresses/durablePoolViews.ts';
+import { type LocalAllocations, noAllocations } from './addresses/localAllocations.ts';
 import type { BlockEffect, Task } from './runtime/tasks.ts';
 import type { MemberKind } from './transport/types.ts';
 import type { Vote } from './vote.ts';
-import { type LocalAllocations, noAllocations } from './addresses/localAllocations.ts';
-
 
 /** Something that runs on a member. */
 export interface Feature {

@@ -30,6 +30,10 @@ const noVote: Vote = {
 };
 
 /** The vote of the feature that has one. */
-export function voteOf({ features }: { readonly features: readonly { readonly vote?: Vote }[] }): Vote {
+export function voteOf({
+  features,
+}: {
+  readonly features: readonly { readonly vote?: Vote }[];
+}): Vote {
   return features.find(({ vote }) => vote)?.vote ?? noVote;
 }

@@ -5,10 +5,10 @@
 
 import type { IpamOptions } from '../contract/ipam.ts';
 import type { Log } from '../contract/log.ts';
+import type { RunningMember } from '../library/runningMember.ts';
 import { formatList, nameOrId } from '../support/text.ts';
 import { warnProgram } from '../support/warnProgram.ts';
 import { nextStep, peerOf } from './peer.ts';
-import type { RunningMember } from '../library/runningMember.ts';
 
 /** The longest wait for the first message of another peer, in milliseconds. */
 const contactTimeoutMs = 5_000;

@@ -10,10 +10,10 @@ import { rangeAllocations } from './localAllocations.ts';
 import { checkJoinerKind, checkPoolFitsKinds } from './mixedKinds.ts';
 import { omittedHostWarnings, watchOmittedHosts } from './omittedHosts.ts';
 import { OwnRanges } from './ownRanges.ts';
+import type { RangesFeature } from './peer.ts';
 import { rangePoolRules } from './poolRules.ts';
 import { markPeerState } from './stateKind.ts';
 import { rangeAddresses, withRangeUsage } from './views.ts';
-import type { RangesFeature } from './peer.ts';
 
 /** The feature of a peer, which publishes `value`, a JSON text. Codes: `state-kind`, `state-damaged`. */
 export function ranges(value: string | undefined): FeatureSpec {

@@ -4,10 +4,10 @@ import type { Piece } from '@hedgerow/core/internal/cluster';
 import { RangeAttempt } from '@hedgerow/core/internal/ranges';
 import { refuseAborted, refusePeerRemoved } from '../library/errors.ts';
 import type { RunningMember } from '../library/runningMember.ts';
+import type { Feature } from '../member/feature.ts';
 import { nameOrId } from '../support/text.ts';
 import { transferTimeoutMs } from './incomingTransfers.ts';
 import type { OwnRanges } from './ownRanges.ts';
-import type { Feature } from '../member/feature.ts';
 
 /** The running feature of a peer. */
 export interface RangesFeature extends Feature {
@@ -21,7 +21,9 @@ export interface Peer extends RunningMember {
 
 /** Finds the ranges of a member that runs `ranges()`. */
 export function peerOf(running: RunningMember): Peer {
-  const ranges = running.parts.features.find((each): each is RangesFeature => 'ownRanges' in each)?.ownRanges;
+  const ranges = running.parts.features.find(
+    (each): each is RangesFeature => 'ownRanges' in each,
+  )?.ownRanges;
   if (ranges === undefined) throw new Error('a peer started without ranges');
   return { ...running, ranges, nextChange: () => nextStep({ ranges }) };
 }

@@ -44,9 +44,15 @@ import type {
   Holder,
   OpenPoolInfo,
 } from '../../contract/allocator.ts';
-import { checkOptions, checkStrictOptions, optional, required } from '../../support/options.ts';
-import { type AllocatorContext, attachmentOf, openRunDir, poolForRequestedAddress, refuseWithAdvice } from './context.ts';
 import { allocationOf } from '../../support/allocationOf.ts';
+import { checkOptions, checkStrictOptions, optional, required } from '../../support/options.ts';
+import {
+  type AllocatorContext,
+  attachmentOf,
+  openRunDir,
+  poolForRequestedAddress,
+  refuseWithAdvice,
+} from './context.ts';
 
 type AllocatorResult<T> = Result<T, AllocationRefusal>;
 

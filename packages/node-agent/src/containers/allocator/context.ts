@@ -6,7 +6,7 @@
 import { createHash } from 'node:crypto';
 import { geteuid } from 'node:process';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { type Prefix } from '@hedgerow/core/address';
+import type { Prefix } from '@hedgerow/core/address';
 import {
   type Attachment,
   checkAttachment,

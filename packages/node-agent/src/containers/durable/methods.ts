@@ -25,15 +25,15 @@ import type {
 } from '../../contract/durable.ts';
 import { refuseStopped } from '../../member/operations/guard.ts';
 import type { Parts } from '../../member/runtime/parts.ts';
+import { allocationOf } from '../../support/allocationOf.ts';
 import { checkHolderName, nameToLabel } from '../../support/holderNames.ts';
 import { checkStrictOptions } from '../../support/options.ts';
+import { durableRequestSchemas, durableSelectorSchemas } from '../../support/requestSchemas.ts';
 import { eachInTurns } from '../../support/turns.ts';
 import { addressLocation } from '../locations.ts';
-import { type ClaimDeps, claimAddress } from './claim.ts';
 import type { DurableAddresses } from '../rundir/durable.ts';
+import { type ClaimDeps, claimAddress } from './claim.ts';
 import type { DurableTask } from './task.ts';
-import { allocationOf } from '../../support/allocationOf.ts';
-import { durableRequestSchemas, durableSelectorSchemas } from '../../support/requestSchemas.ts';
 
 type Dependencies = ClaimDeps &
   Pick<Parts, 'departures' | 'env' | 'shell'> & {
@@ -59,7 +59,6 @@ interface NameInPool {
   readonly pool: Pool;
   readonly requested: readonly string[];
 }
-
 
 const notReadyMessage =
   'This host has not confirmed what it owns, or cannot reach a quorum of its guardians. Nothing was changed. "hedgerow status" shows why.';

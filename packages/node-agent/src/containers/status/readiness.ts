@@ -60,14 +60,7 @@ function waitingReasonsOf(
 export function readinessOf(
   parts: Pick<
     Parts,
-    | 'env'
-    | 'audience'
-    | 'library'
-    | 'options'
-    | 'pools'
-    | 'shell'
-    | 'reports'
-    | 'transport'
+    'env' | 'audience' | 'library' | 'options' | 'pools' | 'shell' | 'reports' | 'transport'
   >,
   status: Status,
 ): Readiness {

@@ -60,13 +60,12 @@ function withPoolDefinitions(
   const exported = allPools(parts)
     .filter(({ name }) => pools?.includes(name) ?? true)
     .filter(({ name, durable }) => durable || rows.some(({ pool }) => pool === name));
-  const fallbacks =
-    ipamOf(parts).hasFallbackPools
-      ? chainPools(
-          exported.filter(({ durable }) => durable),
-          must(decodeGenesis(parts.state.store.identity.genesis)).pools,
-        ).flatMap((chain) => chain.slice(1))
-      : [];
+  const fallbacks = ipamOf(parts).hasFallbackPools
+    ? chainPools(
+        exported.filter(({ durable }) => durable),
+        must(decodeGenesis(parts.state.store.identity.genesis)).pools,
+      ).flatMap((chain) => chain.slice(1))
+    : [];
   const poolDefinitions = exported.map(
     (pool) => formatDefinition(pool) + (fallbacks.includes(pool) ? fallbackMark : ''),
   );

@@ -9,10 +9,10 @@ import type { Pool } from '@hedgerow/core/internal/pool';
 import type { DurableFileMethods, DurableImportOptions } from '../../contract/durableFiles.ts';
 import type { Parts } from '../../member/runtime/parts.ts';
 import { durablePools } from '../../member/runtime/poolKinds.ts';
-import type { NumberedRow } from './formats/rows.ts';
-import { type ImportAddition, locateRow } from './importPlan.ts';
 import type { SharedNames } from '../names/nameLog.ts';
 import { ipamOf, sharedNamesOf } from '../state.ts';
+import type { NumberedRow } from './formats/rows.ts';
+import { type ImportAddition, locateRow } from './importPlan.ts';
 
 export type ImportResult = ReturnType<DurableFileMethods['importDurable']>;
 
@@ -96,7 +96,10 @@ function isExport({ rows }: ImportContent, { columns }: DurableImportOptions): b
 }
 
 /** True if the table has never had one of these addresses. Their export is then from another history, which may have gone on. */
-function hasForeignAddress(sharedNames: SharedNames, additions: readonly ImportAddition[]): boolean {
+function hasForeignAddress(
+  sharedNames: SharedNames,
+  additions: readonly ImportAddition[],
+): boolean {
   return additions.some(
     ({ pool, parsed }) =>
       pool.durable && !sharedNames.table.hasEverBound(pool.name, formatAddress(parsed)),

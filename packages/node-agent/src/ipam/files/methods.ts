@@ -18,6 +18,7 @@ import { escapeInvisible, plural } from '../../support/text.ts';
 import { nextTurn } from '../../support/turns.ts';
 import { findPools } from '../names/durableRouting.ts';
 import { submitCommand } from '../names/methods.ts';
+import { sharedNamesOf } from '../state.ts';
 import { exportFile } from './durableExport.ts';
 import { parseFile } from './formats/durableFile.ts';
 import type { Columns } from './formats/rows.ts';
@@ -30,7 +31,6 @@ import {
   type ImportResult,
   withNameLogRecovery,
 } from './importRecovery.ts';
-import { sharedNamesOf } from '../state.ts';
 
 type AgentMethods = DurableMethods & ClusterQueries;
 

@@ -6,8 +6,8 @@ import type { Parts } from '../../member/runtime/parts.ts';
 import type { Task } from '../../member/runtime/tasks.ts';
 import { intervalTask, skipIfRunning } from '../../member/tasks/schedule.ts';
 import { detach } from '../../support/bugs.ts';
-import { type Archive, readArchives, writeArchives } from './archivedNames.ts';
 import { type IpamState, ipamOf } from '../state.ts';
+import { type Archive, readArchives, writeArchives } from './archivedNames.ts';
 
 /** The interval between comparisons, in milliseconds. */
 const compareIntervalMs = 2_000;

@@ -4,8 +4,8 @@ import type { DurableEvent } from '../../contract/durable.ts';
 import type { Parts } from '../../member/runtime/parts.ts';
 import type { Task } from '../../member/runtime/tasks.ts';
 import { eachInTurns } from '../../support/turns.ts';
-import { allocationFor } from './methods.ts';
 import { sharedNamesOf } from '../state.ts';
+import { allocationFor } from './methods.ts';
 
 /** Creates the task that runs this node's replica of the name log. */
 export function replicateNames(parts: Parts): Task {

@@ -12,15 +12,15 @@ import type {
   PoolTotals,
 } from '../../contract/clusterView.ts';
 import { durableNameHolderFields, durableOnlyAddressRow } from '../../contract/sharedRows.ts';
+import type { DurablePoolViews } from '../../member/addresses/durablePoolViews.ts';
 import type { Parts } from '../../member/runtime/parts.ts';
 import { durablePools } from '../../member/runtime/poolKinds.ts';
 import { namedMember } from '../../member/status/peers.ts';
 import { matchesName } from '../../support/addresses.ts';
 import { eachInTurns } from '../../support/turns.ts';
+import { sharedNamesOf } from '../state.ts';
 import { findDurableOnly } from './methods.ts';
 import { countUnallocated, durableOnlyPoolCounts } from './sharedCounts.ts';
-import { sharedNamesOf } from '../state.ts';
-import type { DurablePoolViews } from '../../member/addresses/durablePoolViews.ts';
 
 type Dependencies = Pick<Parts, 'audience' | 'env' | 'features'>;
 
@@ -43,11 +43,7 @@ function noQuorumMarker({ env }: Dependencies): MissingMember {
 }
 
 /** Describes an address from this node's replica of the name log, without asking a quorum. */
-function showDurableOnlyAddress(
-  parts: Dependencies,
-  pool: Pool,
-  address: Address,
-): AddressDetail {
+function showDurableOnlyAddress(parts: Dependencies, pool: Pool, address: Address): AddressDetail {
   const [selectionPool, text] = [bookPool(pool), formatAddress(address)];
   const block = blockOf(selectionPool, address);
   const reason = reservedReason(selectionPool, block, address);

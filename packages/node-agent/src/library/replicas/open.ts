@@ -9,6 +9,7 @@ import { checkStateDirUnused } from '../../member/store/index.ts';
 import { defaultListen } from '../../member/transport/agentAddress.ts';
 import { preloadLibp2p } from '../../member/transport/index.ts';
 import { refusePeerRemoved } from '../errors.ts';
+import type { ListSteps } from '../openSteps.ts';
 import type { Settings } from '../options.ts';
 import { lostMajorityAdvice } from '../quorumAdvice.ts';
 import { type RunningMember, runMember } from '../runningMember.ts';
@@ -21,7 +22,6 @@ import { pollReplicas } from './poll.ts';
 import { replacementEntries, startOnOwnPort } from './ports.ts';
 import { createLocalReplica, type LocalReplica } from './self.ts';
 import { retryUntilDone } from './waiting.ts';
-import type { ListSteps } from '../openSteps.ts';
 
 /** A replica that reopens waits at most this many milliseconds to learn whether it was removed meanwhile. */
 const removalCheckTimeoutMs = 3_000;
@@ -79,7 +79,11 @@ async function tryOpenReplica(
 }
 
 /** Moves the state of a removed member aside if its entry is listed, so that the replica joins as a new one. */
-async function archiveIfRemoved(self: LocalReplica, steps: ListSteps, signal: AbortSignal): Promise<Result<void>> {
+async function archiveIfRemoved(
+  self: LocalReplica,
+  steps: ListSteps,
+  signal: AbortSignal,
+): Promise<Result<void>> {
   const { stateDir } = self.options;
   const stored = readStoredMember(stateDir);
   if (!stored.ok) return stored;

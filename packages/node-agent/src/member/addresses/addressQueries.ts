@@ -26,13 +26,7 @@ import type { Counts } from './localTotals.ts';
 /** The parts that asking and answering a query use. */
 export type QueryParts = Pick<
   Parts,
-  | 'blocks'
-  | 'env'
-  | 'audience'
-  | 'options'
-  | 'features'
-  | 'shell'
-  | 'transport'
+  'blocks' | 'env' | 'audience' | 'options' | 'features' | 'shell' | 'transport'
 >;
 
 /** A reply reads at most `maxPageRows` allocations, and cuts strings at `maxTextLength` characters. */
@@ -196,7 +190,8 @@ export async function answerQuery(
 ): Promise<Uint8Array | undefined> {
   const question = decode(querySchema, bytes);
   if (question === undefined) return undefined;
-  if (question.type === 'totals') return encode(await runInTurns(parts.blocks.allocations.totals()));
+  if (question.type === 'totals')
+    return encode(await runInTurns(parts.blocks.allocations.totals()));
   if (question.type === 'live') return encode(await localLiveAddresses(parts, question.prefixes));
   if (question.type === 'list') {
     const page = await localAddressPage(parts, question.name, question.after);

@@ -20,10 +20,7 @@ import {
   stickyBindingAt,
 } from '@hedgerow/core/internal/cluster';
 import type { Pool } from '@hedgerow/core/internal/pool';
-import type {
-  AddressDetail,
-  BlockReport,
-} from '../../contract/addresses.ts';
+import type { AddressDetail, BlockReport } from '../../contract/addresses.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools } from '../runtime/poolKinds.ts';
 import { durablePoolViews } from './durablePoolViews.ts';

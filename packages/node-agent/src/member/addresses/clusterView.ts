@@ -20,9 +20,9 @@ import { knownMembers } from '../status/nodes.ts';
 import { namedMember } from '../status/peers.ts';
 import { decode, maxPages, type QueryParts, queryMember } from './addressQueries.ts';
 import { locateAddress, showAddress } from './addressViews.ts';
+import { durablePoolViews } from './durablePoolViews.ts';
 import { findLiveAddresses } from './liveAddresses.ts';
 import { createTotalsPoller } from './poolTotals.ts';
-import { durablePoolViews } from './durablePoolViews.ts';
 
 const membersPerPage = 16;
 

@@ -20,7 +20,11 @@ export interface DurablePoolViews {
 }
 
 /** The views of the feature that keeps these pools. Every member lists one. */
-export function durablePoolViews({ features }: { readonly features: readonly { readonly durablePools?: DurablePoolViews }[] }): DurablePoolViews {
+export function durablePoolViews({
+  features,
+}: {
+  readonly features: readonly { readonly durablePools?: DurablePoolViews }[];
+}): DurablePoolViews {
   const views = features.find(({ durablePools }) => durablePools)?.durablePools;
   if (views === undefined) throw new Error('no feature keeps the durable=only pools');
   return views;

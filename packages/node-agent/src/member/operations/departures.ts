@@ -34,6 +34,7 @@ import type { NamedMember } from '../../contract/members.ts';
 import { detach } from '../../support/bugs.ts';
 import { checkOptionNames, checkStrictOptions, optional, required } from '../../support/options.ts';
 import { formatList, plural, shortId } from '../../support/text.ts';
+import { durablePoolViews } from '../addresses/durablePoolViews.ts';
 import { alarmFor } from '../audience.ts';
 import type { DurableBindings } from '../feature.ts';
 import type { ForgottenEvent, Parts } from '../runtime/parts.ts';
@@ -44,10 +45,9 @@ import { msSinceContact, namedMember } from '../status/peers.ts';
 import { commandLineName, removalReport } from '../status/recovery.ts';
 import { type StatusSources, statusOf, withMemberNames } from '../status/reports.ts';
 import { answeringMembers } from '../status/waiting.ts';
+import { voteOf } from '../vote.ts';
 import { findMember } from './findMember.ts';
 import { type MethodContext, parseFlags } from './guard.ts';
-import { voteOf } from '../vote.ts';
-import { durablePoolViews } from '../addresses/durablePoolViews.ts';
 
 /** The parts that `forget` and `leave` use. */
 export type DepartureDeps = StatusSources &

@@ -13,11 +13,7 @@ import {
   prefixOf,
   subtract,
 } from '@hedgerow/core/address';
-import {
-  bookPool,
-  gatewayOf,
-  rangeWarnings,
-} from '@hedgerow/core/internal/book';
+import { bookPool, gatewayOf, rangeWarnings } from '@hedgerow/core/internal/book';
 import { isQuotaWaived, watermarksOf } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { shellSafeName } from '@hedgerow/core/internal/diagnostics';
@@ -50,6 +46,8 @@ import type {
 import { required } from '../../support/options.ts';
 import { suggest } from '../../support/suggest.ts';
 import { addressCountText, escapeInvisible } from '../../support/text.ts';
+import { effectiveCooldownMs } from '../addresses/cooldown.ts';
+import { durablePoolViews } from '../addresses/durablePoolViews.ts';
 import { checkFeatureLevel } from '../admission/levels.ts';
 import { isAllocatable } from '../machine/poolAddresses.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -62,9 +60,6 @@ import {
   needsLargeRangesLevel,
 } from './largeRangesLevel.ts';
 import { checkAuthority } from './members.ts';
-import { durablePoolViews } from '../addresses/durablePoolViews.ts';
-import { effectiveCooldownMs } from '../addresses/cooldown.ts';
-
 
 type Dependencies = Pick<
   Parts,

@@ -4,13 +4,13 @@ import { firstEstate } from '@hedgerow/core/internal/estate';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { describe, expect, it } from 'vitest';
 import { readinessOf } from '../../containers/status/readiness.ts';
+import { alarmsForNames } from '../../ipam/names/status.ts';
 import { version } from '../../support/version.ts';
 import { operatorAudience } from '../audience.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { emptyReports } from '../runtime/taskReports.ts';
 import { decodeSummary, encodeOwnSummary } from './nodeSummary.ts';
 import { statusOf, withMemberNames } from './reports.ts';
-import { alarmsForNames } from '../../ipam/names/status.ts';
 
 const pools: readonly Pool[] = [
   { name: 'default', prefix: '10.0.0.0/16', blockLength: 26, subnet: 'pool' },

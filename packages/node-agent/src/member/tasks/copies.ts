@@ -19,8 +19,8 @@ import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
 import { withMemberNames } from '../status/reports.ts';
 import { renewMarker, storeClones, storeRecoveryFlags } from '../store/index.ts';
-import { intervalTask } from './schedule.ts';
 import { voteOf } from '../vote.ts';
+import { intervalTask } from './schedule.ts';
 
 /** The interval at which the task checks an unconfirmed copy, and retries failed writes. */
 const retryMs = 250;

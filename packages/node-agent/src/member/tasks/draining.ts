@@ -7,9 +7,7 @@ import { intervalTask } from './schedule.ts';
 const countIntervalMs = 100;
 
 /** Creates the task, which is idle until this node drains. */
-export function createDrainTask(
-  parts: Pick<Parts, 'log' | 'host'>,
-): Tasks['draining'] {
+export function createDrainTask(parts: Pick<Parts, 'log' | 'host'>): Tasks['draining'] {
   const timer = intervalTask(countIntervalMs, () => parts.host?.runDirectory.countUsage());
   return {
     changed(isDraining) {

@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, refuse } from '@hedgerow/core';
 import type { CommandSpec } from '../../cli/commands/types.ts';
+import { blockAvailability } from '../../containers/blockAvailability.ts';
 import { runProgram } from '../../support/programs.ts';
 import {
   containerRunsToResume,
@@ -12,7 +13,6 @@ import {
 import { Retry, retryTickMs } from '../restart/retry.ts';
 import { readInterruptedRuns, writeInterruptedRuns } from '../restart/shutdownRecord.ts';
 import { StartLog } from '../restart/startLog.ts';
-import { blockAvailability } from '../../containers/blockAvailability.ts';
 
 const exec: Exec = async (program, ...args) => {
   const { error, stdout, stderr } = await runProgram(program, args, { timeout: 300_000 });

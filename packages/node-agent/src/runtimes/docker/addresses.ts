@@ -20,6 +20,7 @@ import type {
   Allocator,
   OpenPoolInfo,
 } from '../../containers/allocator/index.ts';
+import { blockAvailability } from '../../containers/blockAvailability.ts';
 import { recordAddTiming } from '../../containers/rundir/addTimings.ts';
 import type { RestrictedNetworkWatcher } from './closedNetworks.ts';
 import { fitsPool, isLegacyNetwork, type PoolId, parsePoolId } from './poolId.ts';
@@ -28,7 +29,6 @@ import type { UnnamedContainers } from './previous.ts';
 import { temporaryRefusalSuffix } from './refused.ts';
 import { objectField, type RequestBody, stringField } from './requestBody.ts';
 import type { Reservations } from './reservations.ts';
-import { blockAvailability } from '../../containers/blockAvailability.ts';
 
 /** The state that the handlers of Docker's calls share. */
 export interface DriverState {

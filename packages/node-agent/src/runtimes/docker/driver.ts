@@ -5,6 +5,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result } from '@hedgerow/core';
 import { openAllocator } from '../../containers/allocator/index.ts';
+import { blockAvailability } from '../../containers/blockAvailability.ts';
 import type { Log } from '../../member/index.ts';
 import { Retry, retryTickMs } from '../restart/retry.ts';
 import { StartLog } from '../restart/startLog.ts';
@@ -20,7 +21,6 @@ import type { RequestBody } from './requestBody.ts';
 import { openReservations } from './reservations.ts';
 import { createCallServer, isSocketActivated, listen } from './serve.ts';
 import { SubnetList } from './subnets.ts';
-import { blockAvailability } from '../../containers/blockAvailability.ts';
 
 /** The driver's paths and timing. */
 export interface DriverOptions {

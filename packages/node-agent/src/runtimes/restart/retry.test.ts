@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import type { BlockAvailability } from '../../containers/blockAvailability.ts';
 import { Retry } from './retry.ts';
-import { type BlockAvailability } from '../../containers/blockAvailability.ts';
 
 it('container start retries back off, run immediately when more addresses are available, and stop after a success until requested', async () => {
   let supply: BlockAvailability = 'none';
