@@ -38,6 +38,7 @@ import { readinessOf } from './status/readiness.ts';
 import { releaseFormerMemberPins } from './tasks/formerPins.ts';
 import { watchPeers } from './tasks/watchPeers.ts';
 import type { WatchedHost } from './watchers.ts';
+import { blockedPoolsField } from './status/blockedPools.ts';
 
 /** How an entry point runs `containers()`. */
 interface ContainersOptions {
@@ -102,7 +103,20 @@ export class Containers implements Feature {
       },
     };
     const perNode = withPoolChoice(node, durableMethods(node, this.#durableTask, stopSignal));
-    return { ...containerMethods(context, currentHost), ...nameMethods(context, earlier, perNode) };
+    return {
+      ...containerMethods(context, currentHost),
+      ...nameMethods(context, earlier, perNode),
+      status: () => (stopSignal.aborted ? earlier.status() : this.#statusForCaller(earlier.status())),
+    };
+  }
+
+  /** Adds the blocked pools. It first updates agent.json, because a caller that sees `ready` may start a container at once. */
+  #statusForCaller(status: Status): Status {
+    const { host } = this;
+    if (host === undefined) return status;
+    host.runDirectory.setReadiness(readinessOf(this.#parts, status));
+    const { checkpoint, ...rest } = status;
+    return { ...rest, ...blockedPoolsField(host, status), ...(checkpoint && { checkpoint }) };
   }
 
   /** Opens the run directory, if this member is to have one. */

@@ -5,21 +5,21 @@ import {
   lacksPeersToConfirm,
 } from '@hedgerow/core/internal/cluster';
 import type { Status } from '../../contract/status.ts';
-import type { Parts } from '../../member/runtime/parts.ts';
+import type { Host } from '../host.ts';
 
 /** Lists the pools that serve this host, and in which it has no usable address and cannot open a block. */
 export function blockedPoolsField(
-  { shell: { state }, host }: Pick<Parts, 'shell' | 'host'>,
+  { shell: { state }, runDirectory }: Pick<Host, 'shell' | 'runDirectory'>,
   { state: phase, pools }: Pick<Status, 'state' | 'pools'>,
 ): Pick<Status, 'blockedPools'> {
-  if (host === undefined || phase === 'quarantined' || phase === 'leaving') return {};
+  if (phase === 'quarantined' || phase === 'leaving') return {};
   const opensNoBlock = lacksPeersToConfirm(state) || isServingOffline(state);
   const blockedPools = pools
     .filter(({ disabled, outsideZone }) => !disabled && !outsideZone)
     .filter(({ free }) => opensNoBlock || (phase === 'isolated' && free.reserve === 0))
     .map(({ name }) => name)
     .filter((name) =>
-      blocksWithRoom(state, name).every((block) => host.runDirectory.hasExpired(block)),
+      blocksWithRoom(state, name).every((block) => runDirectory.hasExpired(block)),
     );
   return blockedPools.length === 0 ? {} : { blockedPools };
 }

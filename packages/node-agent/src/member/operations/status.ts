@@ -1,6 +1,4 @@
 import { publishedRanges } from '@hedgerow/core/internal/ranges';
-import { blockedPoolsField } from '../../containers/status/blockedPools.ts';
-import { readinessOf } from '../../containers/status/readiness.ts';
 import type { StatusMethods } from '../../contract/status.ts';
 import { blockPools } from '../runtime/poolKinds.ts';
 import { mapReport } from '../status/mapReport.ts';
@@ -24,15 +22,7 @@ export function statusMethods({
     status() {
       const current = statusOf(parts);
       if (stopSignal.aborted) return { ...current, state: 'stopped' };
-      // Update agent.json for plugins before returning, because a caller that sees `ready` may start a container at
-      // once.
-      parts.host?.runDirectory.setReadiness(readinessOf(parts, current));
-      return {
-        ...current,
-        ...recoveryStatus(parts),
-        ...blockedPoolsField(parts, current),
-        checkpoint: checkpointReport(parts),
-      };
+      return { ...current, ...recoveryStatus(parts), checkpoint: checkpointReport(parts) };
     },
     nodes: () => nodeReports(parts),
     askNode: (member) => queryNode(parts, member),
