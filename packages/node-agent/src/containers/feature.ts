@@ -33,12 +33,12 @@ import { runLocation } from './locations.ts';
 import { containerMethods } from './methods.ts';
 import { stopAddTimings } from './rundir/addTimings.ts';
 import { serveLaterPools } from './serveLaterPools.ts';
+import { blockedPoolsField } from './status/blockedPools.ts';
 import { sampledContainers } from './status/health.ts';
 import { readinessOf } from './status/readiness.ts';
 import { releaseFormerMemberPins } from './tasks/formerPins.ts';
 import { watchPeers } from './tasks/watchPeers.ts';
 import type { WatchedHost } from './watchers.ts';
-import { blockedPoolsField } from './status/blockedPools.ts';
 
 /** How an entry point runs `containers()`. */
 interface ContainersOptions {
@@ -106,7 +106,8 @@ export class Containers implements Feature {
     return {
       ...containerMethods(context, currentHost),
       ...nameMethods(context, earlier, perNode),
-      status: () => (stopSignal.aborted ? earlier.status() : this.#statusForCaller(earlier.status())),
+      status: () =>
+        stopSignal.aborted ? earlier.status() : this.#statusForCaller(earlier.status()),
     };
   }
 

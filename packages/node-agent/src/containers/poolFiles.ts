@@ -115,8 +115,7 @@ export function publicationsOf(sources: Pick<Host, keyof PoolSources>): readonly
       options.zone ?? '',
     );
     // A range ends when its host leaves, whatever its bridges have.
-    const gateways =
-      shell.state.isLeaving ? [] : gatewaysOnBridges(pool, findings.localNetwork);
+    const gateways = shell.state.isLeaving ? [] : gatewaysOnBridges(pool, findings.localNetwork);
     return { ...publication, held: [...held, ...gateways] };
   });
 }

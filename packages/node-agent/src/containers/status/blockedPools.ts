@@ -18,8 +18,6 @@ export function blockedPoolsField(
     .filter(({ disabled, outsideZone }) => !disabled && !outsideZone)
     .filter(({ free }) => opensNoBlock || (phase === 'isolated' && free.reserve === 0))
     .map(({ name }) => name)
-    .filter((name) =>
-      blocksWithRoom(state, name).every((block) => runDirectory.hasExpired(block)),
-    );
+    .filter((name) => blocksWithRoom(state, name).every((block) => runDirectory.hasExpired(block)));
   return blockedPools.length === 0 ? {} : { blockedPools };
 }
