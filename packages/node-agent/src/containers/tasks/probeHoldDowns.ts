@@ -33,7 +33,6 @@ import { withHostsExcluded } from '../../member/addresses/localPools.ts';
 import { isExcluded } from '../../member/machine/poolAddresses.ts';
 import type { Task } from '../../member/runtime/tasks.ts';
 import { intervalTask } from '../../member/tasks/schedule.ts';
-import { routeModeOf } from '../../network/index.ts';
 import type { Host } from '../host.ts';
 import {
   filterCorrectlyRouted,
@@ -100,7 +99,7 @@ interface ProbeRound {
 export function probeHoldDowns(parts: Dependencies): Task {
   const { shell, env, options } = parts;
   if (options.holdDownProbe === 'off') return {};
-  const { writesRoutes } = routeModeOf(options);
+  const writesRoutes = parts.routing?.writesRoutes === true;
   const stop = new AbortController();
   const formerHosts = trackFormerHosts(parts);
   const results: ResultsByBatch = new Map();

@@ -99,7 +99,7 @@ async function reports(
           return Date.now();
         },
       },
-      routing: { probeRoutes: createProbeRoutes({ setTemporary: vi.fn() }) },
+      routing: { writesRoutes: true, probeRoutes: createProbeRoutes({ setTemporary: vi.fn() }) },
       probeExempt,
       log: { info, warn: vi.fn() },
       options: {},
@@ -213,7 +213,7 @@ it('the hold-down probe goes via the former owner, even if a checkpoint drops th
         get: (at: number) => entries[at],
       },
     },
-    routing: { probeRoutes: createProbeRoutes({ setTemporary: vi.fn() }) },
+    routing: { writesRoutes: true, probeRoutes: createProbeRoutes({ setTemporary: vi.fn() }) },
     probeExempt,
     log: { info, warn: vi.fn() },
     options: {},

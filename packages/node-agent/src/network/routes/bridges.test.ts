@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { prefixOf } from '@hedgerow/core/address';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { desiredState } from '../../network/desiredState.ts';
-import type { KernelState } from '../../network/state.ts';
-import { testInputs, testPools } from '../../network/testKernel.ts';
+import { dockerSubnetsPath, withDriverBridges } from '../../containers/networks/bridges.ts';
 import { writeDurably } from '../../support/disk.ts';
-import { dockerSubnetsPath, withDriverBridges } from './bridges.ts';
+import { desiredState } from '../desiredState.ts';
+import type { KernelState } from '../state.ts';
+import { testInputs, testPools } from '../testKernel.ts';
 
 const unnamed = 'br-0123456789ab';
 let stateDir: string;
