@@ -10,7 +10,6 @@ import type { BlockUser } from '../member/feature.ts';
 import type { Parts } from '../member/runtime/parts.ts';
 import type { BlockEffect } from '../member/runtime/tasks.ts';
 import type { MemberKind } from '../member/transport/index.ts';
-import { isNeverHost } from './bootId.ts';
 import type { DurableAddresses } from './rundir/durable.ts';
 import type { WatchedHost } from './watchers.ts';
 
@@ -22,13 +21,15 @@ export class ContainerBlocks implements BlockUser {
   readonly durable: DurableAddresses;
   readonly #parts: Parts;
   readonly #host: () => WatchedHost | undefined;
+  readonly #mayGainHost: boolean;
   /** The latest effect on each block that no run directory has answered. */
   readonly #unanswered = new Map<string, BlockEffect>();
 
-  constructor(parts: Parts, host: () => WatchedHost | undefined, durable: DurableAddresses) {
+  constructor(parts: Parts, host: () => WatchedHost | undefined, durable: DurableAddresses, mayGainHost: boolean) {
     this.durable = durable;
     this.#parts = parts;
     this.#host = host;
+    this.#mayGainHost = mayGainHost;
   }
 
   pools(): readonly Pool[] {
@@ -80,7 +81,7 @@ export class ContainerBlocks implements BlockUser {
       queueMicrotask(() => this.#parts.shell.dispatch({ type: outcome, pool, prefix }));
     this.#unanswered.delete(prefix);
     if (type === 'withdrawBlock') report('withdrawn');
-    else if (!isNeverHost(this.#parts)) this.#unanswered.set(prefix, effect);
+    else if (this.#mayGainHost) this.#unanswered.set(prefix, effect);
     else if (type !== 'closeBlock') report('published');
   }
 

@@ -5,7 +5,7 @@
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { AgentOptions } from '../contract/agent.ts';
-import type { Parts, StoredNode } from '../member/runtime/parts.ts';
+import type { StoredNode } from '../member/runtime/parts.ts';
 import { rangePools } from '../member/runtime/poolKinds.ts';
 import { checkPrivate } from '../member/store/index.ts';
 import { fileErrorText } from '../support/fileErrorText.ts';
@@ -39,15 +39,6 @@ export function chooseBootId(
   if (isAbsent === wasAbsent) return ok(bootId);
   const stored = store.putNotes({ [noRunDirNoteName]: isAbsent ? 'yes' : undefined });
   return stored.ok ? ok(bootId) : stored;
-}
-
-/** True for a peer, and for a replica of `openIpam` without `runDir`. They serve no containers, whatever pools there are. */
-export function isNeverHost({
-  host,
-  library,
-  options,
-}: Pick<Parts, 'host' | 'library' | 'options'>): boolean {
-  return library === 'peer' || (library === 'replica' && !host && options.runDir === undefined);
 }
 
 function requiredBootId({ bootId }: AgentOptions): Result<string> {

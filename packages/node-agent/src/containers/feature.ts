@@ -4,13 +4,13 @@
  */
 
 import { ok, type Result } from '@hedgerow/core';
-import type { ClusterEvent } from '@hedgerow/core/internal/cluster';
+import type { Alarm, ClusterEvent, Waiting } from '@hedgerow/core/internal/cluster';
 import type { Condition } from '@hedgerow/core/internal/diagnostics';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Agent } from '../contract/agent.ts';
 import type { Status } from '../contract/status.ts';
 import { nameMethods } from '../ipam/methods.ts';
-import type { Announcing, Feature, FeatureTasks, RoutesReply } from '../member/feature.ts';
+import type { Announcing, Feature, FeatureTasks, RoutesReply, StartInput } from '../member/feature.ts';
 import { findFeature } from '../member/feature.ts';
 import { createMethodContext } from '../member/operations/guard.ts';
 import { loadNamedRanges } from '../member/runtime/namedRanges.ts';
@@ -37,6 +37,13 @@ import { blockedPoolsField } from './status/blockedPools.ts';
 import { sampledContainers } from './status/health.ts';
 import { readinessOf } from './status/readiness.ts';
 import { releaseFormerMemberPins } from './tasks/formerPins.ts';
+import { lostStateWarnings } from '../member/status/warnings.ts';
+import { foreignConflictAlarms } from './status/duplicates.ts';
+import { ignoredRangeWarnings } from './status/hostRanges.ts';
+import { waitingForRunDirectory, waitingOfHost, withLocalFacts } from './status/waiting.ts';
+import { warningsOfHost } from './status/warnings.ts';
+import { loadStickyNames } from './storedNames.ts';
+import { countWhileDraining, type DrainCounter } from './tasks/countWhileDraining.ts';
 import { watchPeers } from './tasks/watchPeers.ts';
 import type { WatchedHost } from './watchers.ts';
 
@@ -69,13 +76,17 @@ export class Containers implements Feature {
   host: WatchedHost | undefined;
   announcing: Announcing = {};
   readonly isBesideAgent: boolean;
+  /** True if the member expects a run directory, even while it has none. */
+  readonly #wantsHost: boolean;
   readonly #parts: Parts;
   readonly #kinds: KindWatcher;
   readonly #hostListeners: ((host: WatchedHost) => Promise<void>)[] = [];
+  readonly #drainCounter: DrainCounter = countWhileDraining(() => this.host?.runDirectory.countUsage());
   readonly #durableTask: DurableTask;
 
   constructor(parts: Parts, isBesideAgent: boolean) {
     this.isBesideAgent = isBesideAgent;
+    this.#wantsHost = !isBesideAgent || parts.options.runDir !== undefined;
     this.#parts = parts;
     this.#kinds = new KindWatcher(parts);
     const durable = openDurableAddresses(
@@ -84,7 +95,7 @@ export class Containers implements Feature {
       () => this.#durableTask.check(),
     );
     this.#durableTask = createDurableTask(durable);
-    this.blocks = new ContainerBlocks(parts, () => this.host, durable);
+    this.blocks = new ContainerBlocks(parts, () => this.host, durable, this.#wantsHost);
   }
 
   /** Adds the methods for containers, and extends those for durable names to the pools of containers. */
@@ -144,6 +155,16 @@ export class Containers implements Feature {
     else await listener(this.host);
   }
 
+  startInput(): Result<Partial<StartInput>> {
+    const { options, state } = this.#parts;
+    // Only a host can probe, and a hold-down that waits for a probe would otherwise never end.
+    const canProbe = this.host !== undefined || this.#wantsHost;
+    return ok({
+      probesHoldDowns: canProbe && options.holdDownProbe !== 'off',
+      names: loadStickyNames(state.store),
+    });
+  }
+
   async prepare(): Promise<void> {
     this.host?.watchers.kernel.start?.();
   }
@@ -159,6 +180,7 @@ export class Containers implements Feature {
       afterReducer: [
         ...afterReducer,
         this.#durableTask,
+        this.#drainCounter,
         releaseFormerMemberPins(parts),
         watchPeers(this.#kinds),
       ],
@@ -181,20 +203,13 @@ export class Containers implements Feature {
     return checkPoolFitsKinds(this.#kinds, pool);
   }
 
-  warnings(isFull: boolean): readonly Condition[] {
-    const { env, state } = this.#parts;
-    return [
-      ...this.#kinds.warnings,
-      ...(isFull ? unlistedRangeWarnings(env, state.key.member) : []),
-    ];
-  }
-
   extendRoutesReply(reply: RoutesReply): RoutesReply {
     if (this.host === undefined) return reply;
     return { ...reply, addresses: [...reply.addresses, ...sampledContainers(this.host)] };
   }
 
   onEvent(event: ClusterEvent): void {
+    if (event.type === 'draining') this.#drainCounter.changed(event.isDraining);
     const { host } = this;
     if (host === undefined) return;
     if (event.type === 'names') host.watchers.names.changed();
@@ -205,6 +220,36 @@ export class Containers implements Feature {
     }
     // Inspect the host again, because migrations decide which overlaps with its networks are expected.
     if (event.type === 'fences') host.watchers.networks.check();
+  }
+
+  alarms(): readonly Alarm[] {
+    if (this.host === undefined) return [];
+    const { foreign, hostConflicts } = this.host.findings;
+    return [...foreignConflictAlarms(foreign), ...hostConflicts];
+  }
+
+  waiting(): readonly Waiting[] {
+    if (this.host) return waitingOfHost(this.host);
+    return this.#wantsHost ? waitingForRunDirectory(this.#parts) : [];
+  }
+
+  extendWaiting(entry: Waiting): Waiting {
+    return this.host ? withLocalFacts(this.host, entry) : entry;
+  }
+
+  warnings(isFull: boolean): readonly Condition[] {
+    const { env, state } = this.#parts;
+    return [
+      ...(this.host ? warningsOfHost(this.host) : lostStateWarnings(this.#parts)),
+      ...ignoredRangeWarnings(this.#parts),
+      ...this.#kinds.warnings,
+      ...(isFull ? unlistedRangeWarnings(env, state.key.member) : []),
+    ];
+  }
+
+  extendStatus(status: Status): Status {
+    const foreign = this.host?.findings.foreign.reports ?? [];
+    return foreign.length === 0 ? status : { ...status, foreign };
   }
 
   /** Plugins read in agent.json why no address is free. */

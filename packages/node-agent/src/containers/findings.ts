@@ -4,7 +4,7 @@
  */
 
 import { type Address, parseAddress } from '@hedgerow/core/address';
-import type { Env } from '@hedgerow/core/internal/cluster';
+import type { Alarm, Env } from '@hedgerow/core/internal/cluster';
 import type { Condition } from '@hedgerow/core/internal/diagnostics';
 import * as z from 'zod';
 import type { Log } from '../contract/log.ts';
@@ -33,6 +33,10 @@ interface HostFindings {
   readonly held: readonly HeldAddress[];
   /** Addresses that Docker's own allocator uses on this host, in the space of other members. */
   readonly usedByDocker: readonly Address[];
+  /** Conflicts between the pools and this host. */
+  readonly warnings: readonly Condition[];
+  /** The alarms for containers that have the address of a member's host. */
+  readonly hostConflicts: readonly Alarm[];
 }
 
 /**
@@ -47,6 +51,8 @@ export interface FindingsStore extends HostFindings {
   setForeign(foreign: ForeignMachines): void;
   setHeld(held: readonly HeldAddress[]): void;
   setUsedByDocker(addresses: readonly Address[]): void;
+  setWarnings(warnings: readonly Condition[]): void;
+  setHostConflicts(alarms: readonly Alarm[]): void;
 }
 
 /** Inspects the host's networks, and loads the held addresses and foreign machines that the previous start stored. */
@@ -64,6 +70,8 @@ export async function openFindings(
     foreign: loadForeignMachines(state, log),
     held: loadHeldAddresses(state, log, bootId),
     usedByDocker: [] as readonly Address[],
+    warnings: [] as readonly Condition[],
+    hostConflicts: [] as readonly Alarm[],
     currentNetwork: (): LocalNetwork => withCurrentAddresses(findings.localNetwork),
     readAddresses(): void {
       findings.addresses = findings.currentNetwork().addresses;
@@ -79,6 +87,12 @@ export async function openFindings(
     },
     setUsedByDocker(found: readonly Address[]): void {
       findings.usedByDocker = found;
+    },
+    setWarnings(found: readonly Condition[]): void {
+      findings.warnings = found;
+    },
+    setHostConflicts(found: readonly Alarm[]): void {
+      findings.hostConflicts = found;
     },
   };
   return findings;

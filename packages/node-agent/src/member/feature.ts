@@ -85,6 +85,8 @@ export interface Feature {
 
   alarms?(): readonly Alarm[];
   waiting?(): readonly Waiting[];
+  /** Adds what it knows to any waiting entry. */
+  extendWaiting?(entry: Waiting): Waiting;
   /** Warnings that read all members are wanted only if `isFull`. */
   warnings?(isFull: boolean): readonly Condition[];
   /** Adds its fields to the status. */

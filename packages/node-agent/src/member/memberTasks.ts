@@ -6,7 +6,6 @@ import type { Task, Tasks } from './runtime/tasks.ts';
 import { announceAddresses } from './tasks/announcing.ts';
 import { maintainContacts } from './tasks/contacts.ts';
 import { watchClonesAndCopies } from './tasks/copies.ts';
-import { createDrainTask } from './tasks/draining.ts';
 import { runEffects } from './tasks/effects.ts';
 import { watchIsolation, watchUnreachable } from './tasks/forgetAfter.ts';
 import { answerRequests, resendKeys } from './tasks/peerMessages.ts';
@@ -20,7 +19,6 @@ export function memberTasks(parts: Parts): Tasks {
     announcer: announceAddresses(parts),
     statusPublisher: createStatusPublisher(parts),
     copies: watchClonesAndCopies(parts),
-    draining: createDrainTask(parts),
   };
   return {
     ...baseTasks,
@@ -28,6 +26,8 @@ export function memberTasks(parts: Parts): Tasks {
     effects: runEffects(parts, baseTasks),
     contacts: maintainContacts(parts),
     duplicates: watchDuplicates(parts, baseTasks),
+    forgetting: watchUnreachable(parts),
+    isolation: watchIsolation(parts),
   };
 }
 
@@ -44,11 +44,10 @@ export function startTasks(parts: Parts, startReducer: () => void): () => void {
     ...ofFeatures.flatMap(({ afterReducer = [] }) => afterReducer),
     tasks.contacts,
     tasks.copies,
-    tasks.draining,
     tasks.announcer,
     tasks.duplicates,
-    watchUnreachable(parts),
-    watchIsolation(parts),
+    tasks.forgetting,
+    tasks.isolation,
     resendKeys(parts),
     reserveDiskSpace(parts),
     watchSlowness(parts),

@@ -9,6 +9,7 @@ import { KindWatcher } from './kindWatcher.ts';
 import { rangeAllocations } from './localAllocations.ts';
 import { checkJoinerKind, checkPoolFitsKinds } from './mixedKinds.ts';
 import { omittedHostWarnings, watchOmittedHosts } from './omittedHosts.ts';
+import { lostStateWarnings } from '../member/status/warnings.ts';
 import { OwnRanges } from './ownRanges.ts';
 import type { RangesFeature } from './peer.ts';
 import { rangePoolRules } from './poolRules.ts';
@@ -70,7 +71,7 @@ function rangesFeature(own: OwnRanges, kinds: KindWatcher): RangesFeature {
     received: (from, message) => own.transfers.received(from, message),
     onIdle: () => own.onIdle(),
     extendRoutesReply: (reply) => ({ ...reply, isPeer: true }),
-    warnings: (isFull) => omittedHostWarnings(kinds, isFull),
+    warnings: (isFull) => [...lostStateWarnings(own.node), ...omittedHostWarnings(kinds, isFull)],
     extendStatus: (status) => ({
       ...status,
       pools: status.pools.map((pool) => withRangeUsage(own, pool)),

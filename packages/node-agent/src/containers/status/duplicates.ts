@@ -8,22 +8,8 @@ import type { Alarm } from '@hedgerow/core/internal/cluster';
 import { alarm } from '@hedgerow/core/internal/diagnostics';
 import { hostsInPools } from '../../member/addresses/localPools.ts';
 import { announcedAddressesInPool } from '../../member/machine/poolAddresses.ts';
-import type { Parts } from '../../member/runtime/parts.ts';
 import type { ForeignMachines } from '../findings.ts';
 import type { Host } from '../host.ts';
-
-/** The alarms `duplicate` of all causes. */
-export function duplicateAlarms({
-  host,
-  reports,
-}: Pick<Parts, 'host' | 'reports'>): readonly Alarm[] {
-  const { duplicates, allocatedTwice = [] } = reports;
-  return [
-    ...(host ? foreignConflictAlarms(host.findings.foreign) : []),
-    ...duplicates,
-    ...allocatedTwice,
-  ];
-}
 
 /**
  * One alarm for each container whose address another machine on the LAN answers for. A single answer is not enough, because the

@@ -18,7 +18,7 @@ export async function routedHostHealth(host: Host): Promise<HealthFacts> {
   return {
     hasContainers: sampled.length > 0,
     containers: sampled.filter((_, at) => answers[at]),
-    overlap: overlapOutage(host.reports.hostWarnings, host.pools),
+    overlap: overlapOutage(host.findings.warnings, host.pools),
   };
 }
 

@@ -9,11 +9,12 @@ import {
 } from '@hedgerow/core/internal/diagnostics';
 import { poolAround, whyNotRange } from '../../member/runtime/namedRanges.ts';
 import type { Parts } from '../../member/runtime/parts.ts';
+import type { Host } from '../host.ts';
 
 /** Adds the bridge that has the gateway to an entry with the cause `range-full`. */
-export function withBridgeName({ host }: Pick<Parts, 'host'>, entry: Waiting): Waiting {
+export function withBridgeName({ findings }: Pick<Host, 'findings'>, entry: Waiting): Waiting {
   const args = entry.args as WaitingArguments['space']['range-full'];
-  const bridge = host?.findings.localNetwork.networks.find(
+  const bridge = findings.localNetwork.networks.find(
     ({ isBridge, address }) =>
       isBridge && address.family === 4 && contains(prefixOf(args.prefix), address),
   );

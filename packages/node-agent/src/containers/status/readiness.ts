@@ -58,13 +58,11 @@ function waitingReasonsOf(
 
 /** What agent.json tells plugins. */
 export function readinessOf(
-  parts: Pick<
-    Parts,
-    'env' | 'audience' | 'library' | 'options' | 'pools' | 'shell' | 'reports' | 'transport'
-  >,
+  parts: Pick<Parts, 'audience' | 'blocks' | 'env' | 'options' | 'shell' | 'tasks' | 'transport'>,
   status: Status,
 ): Readiness {
-  const { env, pools: all, shell, reports } = parts;
+  const { env, shell } = parts;
+  const { allocationLeftMs } = parts.tasks.isolation;
   const outage = missingHostsText(status, env.replica.members, (lost) =>
     removalAdvice(parts, lost),
   );
@@ -72,7 +70,7 @@ export function readinessOf(
   const alarms = status.alarms.map(({ message }) => message);
   // A quarantined node gets no more space, so the plugin's error must name the alarms.
   const quarantineReason = shell.state.quarantined ? alarms.join('; ') : '';
-  for (const { name } of all) {
+  for (const { name } of parts.blocks.pools()) {
     const spaceWait = status.waiting.find((each) => each.code === 'space' && each.pool === name);
     const outageReason = spaceWait && waitsForHosts(status.state, spaceWait) ? outage : undefined;
     const reason = quarantineReason || outageReason || spaceWait?.message;
@@ -92,7 +90,7 @@ export function readinessOf(
     confirmed: hasConfirmedBlocks,
     ...(pinned.length > 0 && { pinned }),
     ...(shell.state.offline?.hasOpenedPins && { isOnPins: true }),
-    ...(reports.allocationLeftMs && { leftMs: reports.allocationLeftMs }),
+    ...(allocationLeftMs && { leftMs: allocationLeftMs }),
     ...(isIsolated(shell.state) ? { isIsolated: true } : {}),
     ...(offlineUntilMs === undefined ? {} : { offlineUntilMs }),
     reasons: [...alarms, ...waitingReasonsOf(status, outage)],

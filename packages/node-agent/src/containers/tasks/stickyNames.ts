@@ -13,7 +13,7 @@ import {
 } from '@hedgerow/core/internal/claims';
 import { bindingsOf, isClusterSticky, nameListsOf } from '@hedgerow/core/internal/cluster';
 import type { Task } from '../../member/runtime/tasks.ts';
-import { stickyNamesNote } from '../../member/setup/start.ts';
+import { stickyNamesNote } from '../storedNames.ts';
 import { oncePerTurn } from '../../support/turns.ts';
 import type { Host } from '../host.ts';
 import { runLocation } from '../locations.ts';

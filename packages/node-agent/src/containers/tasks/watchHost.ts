@@ -6,7 +6,7 @@ import { type Condition, diagnosticKey, warningText } from '@hedgerow/core/inter
 import type { MemberBody } from '@hedgerow/core/internal/entries';
 import { isFenceInForce } from '@hedgerow/core/internal/fence';
 import { announcedAddressesInPool } from '../../member/machine/poolAddresses.ts';
-import { recordCheckFailure } from '../../member/runtime/taskReports.ts';
+import { recordCheckFailure } from '../../member/runtime/failedChecks.ts';
 import type { Task } from '../../member/runtime/tasks.ts';
 import { lostStateWarnings } from '../../member/status/warnings.ts';
 import { intervalTask } from '../../member/tasks/schedule.ts';
@@ -45,7 +45,6 @@ type Dependencies = Pick<
   | 'options'
   | 'poolFiles'
   | 'pools'
-  | 'reports'
   | 'routing'
   | 'runDirectory'
   | 'shell'
@@ -71,7 +70,7 @@ export interface NetworkWatch extends Task {
  * the last result, because an inspection starts several programs and a large cluster's members change constantly.
  */
 export function watchHost(parts: Dependencies, hooks: Hooks): NetworkWatch {
-  const { reports } = parts;
+  const { findings } = parts;
   let isRunning = false;
   const presenceSockets = createPresenceSockets();
   let isScanning = false;
@@ -81,9 +80,9 @@ export function watchHost(parts: Dependencies, hooks: Hooks): NetworkWatch {
   const updateReports = (): void => {
     debounceTimer = undefined;
     parts.poolFiles.write();
-    const before = reports.duplicates;
-    reports.duplicates = hostConflictAlarms(parts);
-    if (before.length + reports.duplicates.length > 0) hooks.onDuplicates();
+    const before = findings.hostConflicts;
+    findings.setHostConflicts(hostConflictAlarms(parts));
+    if (before.length + findings.hostConflicts.length > 0) hooks.onDuplicates();
     const vmNotices = vmWarnings(parts.pools, claims);
     setWarnings(parts, [...lostStateWarnings(parts), ...hostWarnings, ...vmNotices]);
   };
@@ -177,9 +176,9 @@ async function scanNetworks(parts: Dependencies): Promise<readonly Condition[] |
 }
 
 /** Replaces the warnings that `status` shows, and logs the new ones. */
-function setWarnings({ reports, log }: Dependencies, found: readonly Condition[]): void {
-  const before = new Set(reports.hostWarnings.map(diagnosticKey));
+function setWarnings({ findings, log }: Dependencies, found: readonly Condition[]): void {
+  const before = new Set(findings.warnings.map(diagnosticKey));
   for (const each of found)
     if (!before.has(diagnosticKey(each))) log.warn({ code: each.code }, warningText(each));
-  reports.hostWarnings = found;
+  findings.setWarnings(found);
 }

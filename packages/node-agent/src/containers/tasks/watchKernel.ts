@@ -23,7 +23,7 @@ import { containing } from '@hedgerow/core/internal/estate';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { type PoolSources, withHostsExcluded } from '../../member/addresses/localPools.ts';
 import { effectiveHeldAddresses } from '../../member/addresses/unavailable.ts';
-import { recordCheckFailure } from '../../member/runtime/taskReports.ts';
+import { recordCheckFailure } from '../../member/runtime/failedChecks.ts';
 import type { Task } from '../../member/runtime/tasks.ts';
 import { intervalTask, serializeRuns } from '../../member/tasks/schedule.ts';
 import { eachInTurns } from '../../support/turns.ts';
@@ -49,7 +49,7 @@ const [pauseFactor, maxReuseMs] = [4, 1_000];
 const maxHeldAddresses = 1_024;
 
 type Dependencies = Omit<PoolSources, 'findings'> &
-  Pick<Host, 'findings' | 'poolFiles' | 'state' | 'bootId' | 'failedChecks' | 'log' | 'reports'>;
+  Pick<Host, 'findings' | 'poolFiles' | 'state' | 'bootId' | 'failedChecks' | 'log'>;
 
 /** The state of the task that tracks held addresses. */
 interface KernelWatchState {
@@ -115,8 +115,8 @@ function needsRegularScans(parts: Dependencies): boolean {
 }
 
 /** The subnets of the Docker networks that lie in a pool and lack the driver. A pool under migration has none. */
-function driverlessSubnets({ reports }: Dependencies): readonly Prefix[] {
-  return reports.hostWarnings
+function driverlessSubnets({ findings }: Dependencies): readonly Prefix[] {
+  return findings.warnings
     .filter(({ cause }) => cause === 'docker-network')
     .map(({ args }) => prefixOf(String(args['network'])));
 }

@@ -9,7 +9,7 @@ import type { AddressHolder } from '../../contract/addresses.ts';
 import type { ForeignStatus } from '../../contract/status.ts';
 import { type PoolSources, withHostsExcluded } from '../../member/addresses/localPools.ts';
 import { isAllocatable } from '../../member/machine/poolAddresses.ts';
-import { recordCheckFailure } from '../../member/runtime/taskReports.ts';
+import { recordCheckFailure } from '../../member/runtime/failedChecks.ts';
 import type { BlockEffect, Task, Tasks } from '../../member/runtime/tasks.ts';
 import { intervalTask, serializeRuns } from '../../member/tasks/schedule.ts';
 import { detach } from '../../support/bugs.ts';

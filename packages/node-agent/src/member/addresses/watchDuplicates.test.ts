@@ -37,7 +37,6 @@ function nodeBeside(answers: Record<string, Answers>, removed = '') {
     env: { replica },
     events: new EventEmitter(),
     blocks: noBlockUser,
-    reports: {},
     shell: { state: { member: 'a', peers: members, tuning: { heartbeatMs: 60_000 } } },
     transport: { query, connected: () => names },
   } as unknown as Parts;

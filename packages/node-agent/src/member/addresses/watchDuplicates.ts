@@ -5,7 +5,9 @@
  * Unless `doctor` asks, it sends nothing but while a removed host with addresses is connected, or the alarm is raised.
  */
 
+import type { Alarm } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
+import type { Condition } from '@hedgerow/core/internal/diagnostics';
 import { tunnelNetwork } from '../../support/holderNames.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
@@ -25,7 +27,7 @@ import { forgottenHostWarnings } from './forgottenHosts.ts';
 /** The longest time between two comparisons while there is a reason for them. */
 const maxCheckIntervalMs = 10_000;
 
-type Dependencies = QueryParts & Pick<Parts, 'events' | 'reports'>;
+type Dependencies = QueryParts & Pick<Parts, 'events'>;
 
 /** Creates the task that compares this node's addresses with those of other nodes. */
 export function watchDuplicates(
@@ -38,11 +40,16 @@ export function watchDuplicates(
   let emptyMembers: readonly MemberId[] = [];
   /** The last known allocations of the connected removed hosts. */
   let departed: AllocationListing['departed'] = [];
+  let alarms: readonly Alarm[] = [];
+  let warnings: readonly Condition[] = [];
   function report(listing: AllocationListing, found: readonly ConfirmedDuplicate[]): void {
     ownDuplicates = found.filter(({ members }) => members.includes(self));
-    raiseAlarms(parts, ownDuplicates);
+    const raisedMessages = new Set(alarms.map(({ message }) => message));
+    alarms = ownDuplicates.map(({ duplicate }) => duplicateAlarm(duplicate));
+    for (const alarm of alarms)
+      if (!raisedMessages.has(alarm.message)) parts.events.emit('alarm', alarm);
     departed = departedAllocations(parts, listing, departed);
-    parts.reports.forgottenHosts = forgottenHostWarnings(parts, departed, found);
+    warnings = forgottenHostWarnings(parts, departed, found);
     statusPublisher.publishSoon();
   }
   async function check(): Promise<void> {
@@ -68,6 +75,8 @@ export function watchDuplicates(
   }
   return {
     ...intervalTask(Math.min(maxCheckIntervalMs, tuning.heartbeatMs), skipIfRunning(check)),
+    alarms: () => alarms,
+    warnings: () => warnings,
     async compareAll() {
       const members = knownMembers(parts);
       const listing = await listAllocations(parts, members);
@@ -78,17 +87,6 @@ export function watchDuplicates(
       return { duplicates, compared: members.length - missing.length, missing };
     },
   };
-}
-
-/** Replaces the alarms in the status, and emits the new ones. */
-function raiseAlarms(
-  { reports, events }: Dependencies,
-  ownDuplicates: readonly ConfirmedDuplicate[],
-): void {
-  const raisedMessages = new Set(reports.allocatedTwice?.map(({ message }) => message));
-  reports.allocatedTwice = ownDuplicates.map(({ duplicate }) => duplicateAlarm(duplicate));
-  for (const alarm of reports.allocatedTwice)
-    if (!raisedMessages.has(alarm.message)) events.emit('alarm', alarm);
 }
 
 /**

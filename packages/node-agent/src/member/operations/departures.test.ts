@@ -7,6 +7,7 @@ import { operatorAudience } from '../audience.ts';
 import { noBlockUser } from '../feature.ts';
 import { checkNotLeft, onLeft } from '../runtime/memberEnd.ts';
 import type { Parts } from '../runtime/parts.ts';
+import { idleTasks } from '../status/testParts.ts';
 import {
   describeForget,
   forget,
@@ -33,7 +34,6 @@ function node(gone: readonly string[] = []) {
   ]);
   const parts = {
     options: {},
-    reports: {},
     transport: { dials: () => [], runsOtherVersion: () => false },
     env: {
       nowMs: 100,
@@ -74,7 +74,7 @@ function node(gone: readonly string[] = []) {
     features: [],
     blocks: noBlockUser,
     departures: { forgets: new Map(), leaveState: 'no' },
-    tasks: { kernel: { check: async () => undefined } },
+    tasks: idleTasks(),
     log: { info: () => {} },
     register,
     pools: [{ name: 'default' }],
@@ -127,7 +127,7 @@ describe('a forget', () => {
 
   it('is refused while this node is aware of a running member that it does not know yet', () => {
     const { parts, told } = node();
-    parts.reports.unknownMembers = () => ['Knew'];
+    parts.tasks.contacts.unknownMembers = () => ['Knew'];
     expect(forget(parts, 'birch', false)).toMatchObject({ error: { code: 'refused' } });
     expect(told).toEqual([]);
   });

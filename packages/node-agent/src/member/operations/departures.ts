@@ -125,7 +125,7 @@ function forgetPreview(
     shell.state,
     env,
     member,
-    parts.reports.unknownMembers?.(),
+    parts.tasks.contacts.unknownMembers(),
   );
   return {
     ...(obstacle && { obstacle: withMemberNames(parts, obstacle) }),
@@ -168,7 +168,7 @@ export function forget(
   const found = findMember(parts, text);
   if (!found.ok) return found;
   const member = found.value;
-  const unknownMemberIds = parts.reports.unknownMembers?.() ?? [];
+  const unknownMemberIds = parts.tasks.contacts.unknownMembers();
   if (unknownMemberIds.length > 0)
     return refuse(
       'refused',

@@ -1,6 +1,5 @@
 import { publishedRanges } from '@hedgerow/core/internal/ranges';
 import type { StatusMethods } from '../../contract/status.ts';
-import { blockPools } from '../runtime/poolKinds.ts';
 import { mapReport } from '../status/mapReport.ts';
 import { queryHealth } from '../status/nodeHealth.ts';
 import { queryRoutes } from '../status/nodeRoutes.ts';
@@ -33,7 +32,7 @@ export function statusMethods({
     map: (pool) => {
       const { view, members } = env.replica;
       const ranges = publishedRanges(env.replica);
-      return mapReport({ network, member, pools: blockPools(parts), members, view, ranges }, pool);
+      return mapReport({ network, member, pools: parts.blocks.pools(), members, view, ranges }, pool);
     },
     journal: (after = 0) => journal.entriesAfter(after),
     counts: () => countsOf(parts),

@@ -26,7 +26,6 @@ import type { Parts, PortSharing, StoredNode } from './parts.ts';
 import { type Signatures, withRecentSignatures } from './recentSignatures.ts';
 import { Shell } from './shell.ts';
 import { createDeferredStore, openReplicatedSet, storedGenesis } from './storedSet.ts';
-import { emptyReports } from './taskReports.ts';
 
 /** Builds the parts of a member, without features. Nothing runs yet. */
 export async function assembleParts(
@@ -52,7 +51,6 @@ export async function assembleParts(
     startedMs: performance.now(),
     departures: { forgets: new Map(), leaveState: 'no' },
     failedChecks: new Map(),
-    reports: emptyReports(),
     features: [],
     blocks: noBlockUser,
     get pools() {

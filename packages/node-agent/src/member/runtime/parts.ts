@@ -22,7 +22,6 @@ import type { PollService } from '../transport/types.ts';
 import type { VerifiedVoteCache } from './checkedVotes.ts';
 import type { Shell } from './shell.ts';
 import type { DeferredStore, StoredSet } from './storedSet.ts';
-import type { TaskReports } from './taskReports.ts';
 import type { Tasks } from './tasks.ts';
 
 /** The parts that need only the options and the state directory. */
@@ -81,7 +80,6 @@ export interface Parts extends StoredNode {
   readonly startedMs: number;
   readonly departures: Departures;
   readonly tasks: Tasks;
-  readonly reports: TaskReports;
   /** The safety checks that could not run, by name. */
   readonly failedChecks: Map<string, Waiting>;
 }

@@ -16,13 +16,6 @@ export function rangePools(source: PoolSource): readonly Pool[] {
   return allPools(source).filter((pool) => !pool.durable);
 }
 
-/** Returns the pools in which this agent owns blocks: those of a host's containers, or of a peer's ranges. */
-export function blockPools(
-  source: PoolSource & { readonly pools: readonly Pool[]; readonly ranges?: object | undefined },
-): readonly Pool[] {
-  return source.ranges ? rangePools(source) : source.pools;
-}
-
 /** The current pools with `durable=only`. */
 export function durablePools(source: PoolSource): readonly Pool[] {
   return allPools(source).filter((pool) => pool.durable);

@@ -1,7 +1,9 @@
 /** The shape of background work, and what each task offers to the rest of the agent. Only a task changes its own state. */
 
-import type { CloneRecord, Effect } from '@hedgerow/core/internal/cluster';
+import type { Alarm, CloneRecord, Effect } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
+import type { Condition } from '@hedgerow/core/internal/diagnostics';
+import type { PeerStatus } from '../../contract/status.ts';
 import type { DuplicateReport } from '../../contract/clusterView.ts';
 import type { RosterMember } from '../../contract/tokens.ts';
 import type { TokenContacts } from './latestToken.ts';
@@ -17,15 +19,13 @@ export type BlockEffect = Extract<Effect, { pool: string }>;
 
 /** The tasks that other code reads or calls. */
 export interface Tasks {
-  readonly draining: Task & {
-    /** Call it when this node begins or stops to drain. */
-    changed(isDraining: boolean): void;
-  };
   readonly copies: Task & {
     /** Stores what the reducer knows about clones, and retries until that succeeds. */
     store(record: CloneRecord): void;
     /** Acts on the detection of a clone, or on the confirmation of a copy. */
     check(): void;
+    /** The warning about a copied state directory, if there is one. */
+    warnings(): readonly Condition[];
   };
   /** Reports the status to plugins, listeners and the journal. `publishSoon` waits briefly, to batch changes. */
   readonly statusPublisher: Task & {
@@ -39,10 +39,33 @@ export interface Tasks {
     setToken(contacts: TokenContacts): void;
     /** See `Agent.setRoster`. */
     setRoster(members: readonly RosterMember[]): readonly MemberId[];
+    /** The live members that the latest token or the roster names, and that this node does not know. */
+    unknownMembers(): readonly MemberId[];
   };
-  /** See `Agent.findDuplicates`. */
-  readonly duplicates: Task & { compareAll(): Promise<DuplicateReport> };
-  readonly effects: Task;
+  readonly duplicates: Task & {
+    /** See `Agent.findDuplicates`. */
+    compareAll(): Promise<DuplicateReport>;
+    /** The alarms for addresses that are allocated here and on another node. */
+    alarms(): readonly Alarm[];
+    /** The warnings about removed hosts whose containers still have addresses. */
+    warnings(): readonly Condition[];
+  };
+  readonly effects: Task & {
+    registerWrites(): number;
+    /** The alarm for votes that this node cannot store, while it stands. */
+    alarms(): readonly Alarm[];
+  };
+  /** Forgets unreachable members. Without `forgetAfterMs`, it has none of these methods. */
+  readonly forgetting: Task & {
+    /** Why `forgetAfterMs` has no effect at present. */
+    pauseWarning?(): Condition | undefined;
+    /** The time until this node forgets the peer, or undefined if no countdown is running. */
+    forgetInMs?(peer: PeerStatus): number | undefined;
+  };
+  readonly isolation: Task & {
+    /** With `forgetAfterMs`: how long this node may allocate if it gets no further quorum. Undefined if there is no limit. */
+    allocationLeftMs?: () => number | undefined;
+  };
   readonly announcer: Task & {
     /** Announces the feature level and the tunnel key, if a change of the replicated set has made them due. */
     announceLevels(): void;

@@ -1,16 +1,14 @@
 /** The input that starts the reducer, and the notes that one start of the agent leaves for the next. */
 import { randomBytes } from 'node:crypto';
 import { ok, type Result } from '@hedgerow/core';
-import type { NameBinding, OfflineMarks } from '@hedgerow/core/internal/cluster';
+import type { OfflineMarks } from '@hedgerow/core/internal/cluster';
 import { maxOfflineBlocks } from '@hedgerow/core/internal/cluster/contract';
-import { bindingsShape } from '@hedgerow/core/internal/codec';
 import * as z from 'zod';
-import { isNeverHost } from '../../containers/bootId.ts';
 import type { MachineIds } from '../../contract/agent.ts';
 import type { StartInput } from '../feature.ts';
 import { readMachineIds } from '../machine/machine.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { recordCheckFailure } from '../runtime/taskReports.ts';
+import { recordCheckFailure } from '../runtime/failedChecks.ts';
 import { loadClones, repeatedRecoveryFlags, type Store } from '../store/index.ts';
 
 /**
@@ -64,9 +62,6 @@ export function buildStartInput(parts: Parts): Result<StartInput> {
     isCopied: parts.isCopied,
     ...offlineSettings,
     ...(offlineBlocks.value === undefined ? {} : { offlineMarks: offlineBlocks.value }),
-    // Only a host can probe, and a hold-down that waits for a probe would otherwise never end.
-    probesHoldDowns: options.holdDownProbe !== 'off' && !isNeverHost(parts),
-    names: loadStickyNames(state.store),
     ...(alone && !(isUnconfirmed && repeatedDiskFlags.value.includes('alone'))
       ? { isAlone: true }
       : {}),
@@ -93,19 +88,6 @@ function offlineInput({
   if ((autoOfflineBlocks || pinsBlocksField) && offlineBlocks === undefined)
     return { offlineBlocks: maxOfflineBlocks, fitsOfflineBlocks: true, ...pinsBlocksField };
   return { offlineBlocks: offlineBlocks ?? 0, ...pinsBlocksField };
-}
-
-/** The note that holds the table of sticky names. */
-export const stickyNamesNote = 'names';
-
-/** Loads the table of sticky names. Returns an empty table if its note cannot be read. */
-function loadStickyNames(notes: Notes): readonly NameBinding[] {
-  const note = notes.note(stickyNamesNote);
-  try {
-    return bindingsShape.parse(JSON.parse((note.ok && note.value) || '[]'));
-  } catch {
-    return [];
-  }
 }
 
 // Each start stores its boot nonce and the machine's ids before it does anything else. A later start can then

@@ -5,7 +5,6 @@ import { encode } from 'cborg';
 import * as z from 'zod';
 import type { NodeAlarm, NodeReport, NodeTold } from '../../contract/status.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { blockPools } from '../runtime/poolKinds.ts';
 import { decodeAnswer, decodeSummary, ownSummary } from './nodeSummary.ts';
 import { isUnconnectedByDesign } from './peers.ts';
 import { statusOf } from './reports.ts';
@@ -39,7 +38,7 @@ async function nodeReport(parts: Parts, member: MemberId): Promise<NodeReport> {
   const { env, shell } = parts;
   const { members, view } = env.replica;
   const { name = '', zone = '', dial = [], nodeAddresses = [] } = members.get(member) ?? {};
-  const owned = blockPools(parts).flatMap((pool) => {
+  const owned = parts.blocks.pools().flatMap((pool) => {
     const addresses = view.shares(pool.name).get(member) ?? 0n;
     if (addresses === 0n) return [];
     return [{ pool: pool.name, addresses: Math.min(Number(addresses), Number.MAX_SAFE_INTEGER) }];

@@ -2,17 +2,15 @@
 
 import type { Waiting } from '@hedgerow/core/internal/cluster';
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
-import { ignoredRangeWarnings } from '../../containers/status/hostRanges.ts';
 import type { Status } from '../../contract/status.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { isDiskFull } from '../store/index.ts';
 import { slowWarnings } from './slowness.ts';
-import { lostStateWarnings, membershipWarnings, unconfirmedPeerWarnings } from './warnings.ts';
-import { noPoolForZoneWarnings } from './zones.ts';
+import { membershipWarnings, unconfirmedPeerWarnings } from './warnings.ts';
 
 type Dependencies = Pick<
   Parts,
-  'env' | 'features' | 'host' | 'audience' | 'library' | 'options' | 'pools' | 'reports' | 'shell'
+  'env' | 'features' | 'audience' | 'library' | 'options' | 'shell' | 'tasks'
 >;
 
 /**
@@ -25,13 +23,9 @@ export function noticeFields(
   waiting: readonly Waiting[],
 ): Pick<Status, 'notices'> {
   const notices = [
-    ...(parts.reports.forgottenHosts ?? []),
-    ...(parts.host ? parts.reports.hostWarnings : lostStateWarnings(parts)),
+    ...parts.tasks.duplicates.warnings(),
     ...parts.features.flatMap((feature) => feature.warnings?.(isFullStatus) ?? []),
-    ...rewordRemedies(parts, parts.reports.copyWarnings ?? []),
-    ...(parts.host?.findings.foreign.warnings ?? []),
-    ...noPoolForZoneWarnings(parts),
-    ...ignoredRangeWarnings(parts),
+    ...rewordRemedies(parts, parts.tasks.copies.warnings()),
     ...(isFullStatus ? unconfirmedPeerWarnings(parts, waiting) : []),
     ...(isFullStatus ? slowWarnings(parts.options.stateDir) : []),
     ...(isFullStatus
@@ -57,8 +51,8 @@ function rewordRemedies(
 }
 
 /** Returns the warning that `forgetAfterMs` is paused, if it is. `reword` spells the option as the user knows it. */
-function forgetPausedWarnings({ reports, options }: Dependencies): readonly Condition[] {
-  const paused = reports.forgetPaused;
+function forgetPausedWarnings({ tasks, options }: Dependencies): readonly Condition[] {
+  const paused = tasks.forgetting.pauseWarning?.();
   if (paused === undefined) return [];
   return [{ ...paused, message: options.reword?.(paused.message) ?? paused.message }];
 }

@@ -17,7 +17,7 @@ import { answeringMembers } from './waiting.ts';
 
 const maxReasons = 3;
 
-type Sources = Pick<Parts, 'shell' | 'env' | 'transport' | 'reports' | 'options' | 'audience'>;
+type Sources = Pick<Parts, 'shell' | 'env' | 'transport' | 'tasks' | 'options' | 'audience'>;
 
 /** Core's removal plan, with the names of the members and the place for each command. */
 export function removalReport(parts: Sources, { lost }: RemovalRequest = {}): RemovalReport {
@@ -26,7 +26,7 @@ export function removalReport(parts: Sources, { lost }: RemovalRequest = {}): Re
   const self = node.state.member;
   const plan = planRemoval(node, {
     lost: lost?.filter((member) => member !== self),
-    live: parts.reports.unknownMembers?.(),
+    live: parts.tasks.contacts.unknownMembers(),
     answering: [...answeringMembers(parts).keys()],
   });
   const operator = [self, ...present.keys()].find(
@@ -59,7 +59,7 @@ export function recoveryStatus(parts: Sources): Pick<Status, 'hasOpenBlock' | 'r
   const { members, admissions } = env.replica;
   const answering = answeringMembers(parts);
   const plan = exemptAnsweringMembers(
-    remediesOf(state, env, parts.reports.unknownMembers?.()),
+    remediesOf(state, env, parts.tasks.contacts.unknownMembers()),
     answering,
   );
   const reasons = plan[0]?.members.flatMap((member) => answering.get(member) ?? []) ?? [];

@@ -17,10 +17,6 @@ import {
   type WaitingArguments,
   waiting,
 } from '@hedgerow/core/internal/diagnostics';
-import { isNeverHost } from '../../containers/bootId.ts';
-import type { Host } from '../../containers/host.ts';
-import { duplicateAlarms } from '../../containers/status/duplicates.ts';
-import { withBridgeName } from '../../containers/status/hostRanges.ts';
 import type {
   Counts,
   GuardianStatus,
@@ -30,18 +26,16 @@ import type {
 } from '../../contract/status.ts';
 import { shortId } from '../../support/text.ts';
 import { version } from '../../support/version.ts';
-import { effectiveHeldAddresses } from '../addresses/unavailable.ts';
 import { listenAddresses } from '../runtime/network.ts';
 import { otherClusterAlarms } from '../runtime/otherClusters.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { blockPools, rangePools } from '../runtime/poolKinds.ts';
 import { voteOf } from '../vote.ts';
 import { drainStatus } from './drains.ts';
 import { noticeFields } from './notices.ts';
 import { isDepartedWithPins, offlineStatus, pinStatus, waitingForOffline } from './offline.ts';
 import { isUnconnectedByDesign, msSinceContact, namedMember } from './peers.ts';
 import { poolStatus } from './poolStatus.ts';
-import { commandLineName, removalAdvice } from './recovery.ts';
+import { commandLineName } from './recovery.ts';
 import { emptyIfClone, markAsConnecting, summarizeSimilar, waitingForDials } from './waiting.ts';
 import { outsideZoneField } from './zones.ts';
 
@@ -52,41 +46,41 @@ export type StatusSources = Pick<
   | 'failedChecks'
   | 'env'
   | 'features'
-  | 'host'
   | 'audience'
   | 'library'
   | 'genesis'
   | 'name'
   | 'options'
   | 'pools'
-  | 'reports'
   | 'shell'
   | 'startedMs'
   | 'state'
+  | 'tasks'
   | 'transport'
 >;
 
-/** The alarms of all subsystems, each with its advice. */
+/** The alarms of all subsystems, each with its advice. Duplicate addresses come first. */
 function collectAlarms(
   parts: StatusSources,
   dials: ReturnType<Parts['transport']['dials']>,
 ): Status['alarms'] {
   return [
-    ...duplicateAlarms(parts),
     ...alarmsOf(parts.shell.state),
-    ...(parts.reports.failedVotes ?? []),
+    ...parts.tasks.effects.alarms(),
     ...otherClusterAlarms(dials),
     ...parts.features.flatMap((feature) => feature.alarms?.() ?? []),
-  ].map(({ member, countsLive, ...each }) => withAdvice(parts, 'alarm', each));
+    ...parts.tasks.duplicates.alarms(),
+  ]
+.sort((a, b) => Number(b.code === 'duplicate') - Number(a.code === 'duplicate'))
+.map(({ member, countsLive, ...each }) => withAdvice(parts, 'alarm', each));
 }
 
 /** What `hedgerow status` shows. If `onlyPeers` is given, it lists only those peers. */
 export function statusOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>): Status {
-  const { shell, env, genesis, state, name, host } = parts;
+  const { shell, env, genesis, state, name } = parts;
   const node = shell.state;
   const others = env.replica.present.size - (env.replica.present.has(node.member) ? 1 : 0);
   const dials = parts.transport.dials();
-  const foreignReports = host?.findings.foreign.reports ?? [];
   const waitingEntries = [
     ...waitingForOffline(parts),
     ...waitingOf(node, env).map((each) =>
@@ -95,7 +89,6 @@ export function statusOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>
     ...voteOf(parts).waiting(),
     ...waitingForHoldDowns(node),
     ...waitingForDials(dials, isLastMember(parts)),
-    ...(host ? waitingForMachine(host) : waitingForRunDirectory(parts)),
     ...parts.features.flatMap((feature) => feature.waiting?.() ?? []),
     ...parts.failedChecks.values(),
   ];
@@ -110,58 +103,36 @@ export function statusOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>
     listen: listenAddresses(parts.options),
     routes: parts.options.routes ?? 'none',
     state: phaseOf(node, others + 1),
-    pools: blockPools(parts).map((pool) => ({
+    pools: parts.blocks.pools().map((pool) => ({
       ...poolStatus(parts, pool),
       ...outsideZoneField(parts, pool),
     })),
     guardians: guardianStatus(parts),
     peers: peersOf(parts, onlyPeers),
     waiting: summarizeSimilar(emptyIfClone(node, waitingEntries)).map((each) =>
-      withAdvice(parts, 'waiting', withLocalFacts(parts, each)),
+      withAdvice(parts, 'waiting', parts.features.reduce((entry, feature) => feature.extendWaiting?.(entry) ?? entry, each)),
     ),
     alarms: collectAlarms(parts, dials),
     ...noticeFields(parts, onlyPeers === undefined, waitingEntries),
     ...offlineStatus(parts),
     ...pinStatus(parts),
     ...(onlyPeers === undefined && drainStatus(parts)),
-    ...(host?.runDirectory.hasExpired() && { areBlocksExpired: true }),
-    ...(foreignReports.length === 0 ? {} : { foreign: foreignReports }),
+    ...(parts.blocks.hasExpired() && { areBlocksExpired: true }),
   };
   return parts.features.reduce((each, feature) => feature.extendStatus?.(each) ?? each, status);
 }
 
 /**
  * Corrects the waiting entry `quorum` if no pool serves containers, or plugins have already stopped allocating. Only
- * the run directory knows when an earlier start last confirmed the blocks, so the reducer cannot tell.
+ * the block user knows when an earlier start last confirmed the blocks, so the reducer cannot tell.
  */
-function withAllocationState({ pools, host }: StatusSources, entry: Waiting): Waiting {
+function withAllocationState({ pools, blocks }: StatusSources, entry: Waiting): Waiting {
   if (entry.code !== 'quorum' || entry.cause !== 'unreachable') return entry;
   const args = entry.args as WaitingArguments['quorum']['unreachable'];
   if (pools.length === 0)
     return waiting('quorum', 'unreachable', { ...args, allocation: 'no-containers' });
-  if (args.allocation !== 'expires' || !host?.runDirectory.hasExpired()) return entry;
+  if (args.allocation !== 'expires' || !blocks.hasExpired()) return entry;
   return waiting('quorum', 'unreachable', { ...args, allocation: 'expired' });
-}
-
-/** Adds what the reducer does not know to an entry: the command that removes a host, or the name of a bridge. */
-function withLocalFacts(parts: StatusSources, entry: Waiting): Waiting {
-  const { code, cause } = entry;
-  if (!parts.audience.readsHostFacts || parts.pools.length === 0) return entry;
-  if (code === 'start' && cause === 'confirmation') {
-    const { members } = entry.args as WaitingArguments['start']['confirmation'];
-    if (members.length === 0) return entry;
-    return waiting(code, cause, { members, removal: removalAdvice(parts, members) });
-  }
-  if (code !== 'space') return entry;
-  if (cause === 'range-full') return withBridgeName(parts, entry);
-  if (cause === 'hold-down' || cause === 'pinned') {
-    if (parts.env.replica.admissions.mayOrder(parts.shell.state.member)) return entry;
-    const args = entry.args as WaitingArguments['space'][typeof cause];
-    return waiting(code, cause, { ...args, needsKey: true });
-  }
-  if (cause !== 'owners-unreachable') return entry;
-  const args = entry.args as WaitingArguments['space']['owners-unreachable'];
-  return waiting(code, cause, { ...args, removal: removalAdvice(parts, args.members) });
 }
 
 /** Replaces the member ids in the message with names, and adds the advice from the catalogue of diagnostics. */
@@ -177,16 +148,6 @@ function withAdvice<Entry extends Waiting>(
     ...advice,
     message: withMemberNames(parts, message),
   };
-}
-
-function waitingForMachine(parts: Host): readonly Waiting[] {
-  return [...parts.runDirectory.problems(), ...waitingForHeldAddresses(parts)];
-}
-
-/** Reports the pools for containers that a replica does not serve. */
-function waitingForRunDirectory(parts: StatusSources): readonly Waiting[] {
-  if (isNeverHost(parts)) return [];
-  return rangePools(parts).map(({ name }) => waiting('run-directory', 'absent', { pool: name }));
 }
 
 function guardianStatus({ shell, env }: StatusSources): GuardianStatus {
@@ -227,18 +188,8 @@ function peersOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>): reado
       ...(revoked ? { revoked } : {}),
     };
     const peer = { member, name, connected, lastHeardMs, ...flags };
-    const forgetInMs = parts.reports.forgetInMs?.(peer);
+    const forgetInMs = parts.tasks.forgetting.forgetInMs?.(peer);
     return [forgetInMs === undefined ? peer : { ...peer, forgetInMs }];
-  });
-}
-
-function waitingForHeldAddresses({ env, findings, pools }: Host): Status['waiting'] {
-  const all = effectiveHeldAddresses(env, findings.held);
-  return pools.flatMap(({ name: pool }) => {
-    const addresses = all
-      .filter((each) => each.pool === pool)
-      .map(({ text, where }) => ({ address: text, where }));
-    return addresses.length === 0 ? [] : [waiting('held', 'no-claim', { pool, addresses })];
   });
 }
 
@@ -269,10 +220,10 @@ export function withMemberNames(
 }
 
 /** This node's counters of register writes, messages and bytes. */
-export function countsOf({ reports, transport }: Pick<Parts, 'reports' | 'transport'>): Counts {
+export function countsOf({ tasks, transport }: Pick<Parts, 'tasks' | 'transport'>): Counts {
   const stats = transport.stats();
   return {
-    registerWrites: reports.registerWrites,
+    registerWrites: tasks.effects.registerWrites(),
     messages: { sent: stats.sent + stats.published, received: stats.received + stats.gossiped },
     bytes: { sent: stats.bytesSent, received: stats.bytesReceived },
   };

@@ -1,7 +1,5 @@
 /** What reports say about the zones of pools. */
 
-import { outsideZoneText } from '@hedgerow/core/internal/claims';
-import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { servesZone } from '@hedgerow/core/internal/pool';
 import type { PoolReport } from '../../contract/pools.ts';
@@ -27,16 +25,6 @@ export function emptyZonesField(
 ): Pick<PoolReport, 'emptyZones'> {
   const emptyZones = zone.filter((each) => !env.replica.zones.has(each));
   return emptyZones.length === 0 ? {} : { emptyZones };
-}
-
-/** Warns if no pool serves this node, which usually means that its zone is missing or misspelled. */
-export function noPoolForZoneWarnings(
-  parts: Pick<Parts, 'pools' | 'options'>,
-): readonly Condition[] {
-  const pools = parts.pools.map((pool) => ({ name: pool.name, ...outsideZoneField(parts, pool) }));
-  if (pools.length === 0 || pools.some(({ outsideZone }) => outsideZone === undefined)) return [];
-  const zone = parts.options.zone ?? '';
-  return [warning('no-pool', 'zone', { zone, detail: outsideZoneText(pools) })];
 }
 
 /** Returns a warning that names the members which a pool no longer serves after a change of its zones. */

@@ -14,13 +14,12 @@ const rosterTtlMs = 300_000;
 /** The most members of the roster to dial. One is enough to learn of all others, and the manager names no member that has answered. */
 const maxRosterDials = 8;
 
-type Dependencies = Pick<Parts, 'env' | 'events' | 'reports' | 'state' | 'transport'>;
+type Dependencies = Pick<Parts, 'env' | 'events' | 'state' | 'transport'>;
 
 /** Creates the task that keeps the transport's contacts. */
 export function maintainContacts({
   env,
   events,
-  reports,
   state,
   transport,
 }: Dependencies): Tasks['contacts'] {
@@ -56,8 +55,8 @@ export function maintainContacts({
     );
   }
   return {
+    unknownMembers,
     start() {
-      reports.unknownMembers = unknownMembers;
       events.on('members', update);
       update();
     },

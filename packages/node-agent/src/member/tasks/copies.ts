@@ -13,7 +13,7 @@ import {
   lacksVoucher,
   membersAwaitedToConfirmCopy,
 } from '@hedgerow/core/internal/cluster';
-import { warning } from '@hedgerow/core/internal/diagnostics';
+import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import { detach } from '../../support/bugs.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
@@ -39,6 +39,7 @@ class CloneAndCopyWatcher {
   #areOverridesStored = false;
   #pendingRecord: CloneRecord | undefined;
   #hasFailed = false;
+  #warnings: readonly Condition[] = [];
 
   constructor(parts: Parts) {
     this.#parts = parts;
@@ -71,6 +72,10 @@ class CloneAndCopyWatcher {
     if (this.#isRunning && !this.#isConfirmed) this.#advance();
   }
 
+  warnings(): readonly Condition[] {
+    return this.#warnings;
+  }
+
   #advance(): void {
     const { state, options } = this.#parts;
     if (this.#pendingRecord && this.#checkWrite(storeClones(state.store, this.#pendingRecord)))
@@ -88,7 +93,7 @@ class CloneAndCopyWatcher {
 
   /** Returns true if the peers have confirmed the copy. Otherwise it reports whom a booted node still waits for. */
   #checkPeers(): boolean {
-    const { shell, env, reports } = this.#parts;
+    const { shell, env } = this.#parts;
     const { state } = shell;
     const awaitedMembers = new Set([
       ...membersAwaitedToConfirmCopy({ state, env }),
@@ -98,7 +103,7 @@ class CloneAndCopyWatcher {
     const others = [...awaitedMembers].filter((member) => member !== state.member);
     const members = others.map((member) => withMemberNames(this.#parts, member));
     const isWaiting = state.booted && !state.isInDoubt && members.length > 0;
-    reports.copyWarnings = isWaiting ? [warning('state-copied', 'unconfirmed', { members })] : [];
+    this.#warnings = isWaiting ? [warning('state-copied', 'unconfirmed', { members })] : [];
     if (awaitedMembers.size > 0 || lacksVoucher(state)) return false;
     // A sole member need not wait for its boot. A program that confirms and closes at once would have to confirm again.
     const isSole = !state.isInDoubt && currentMembers({ state, env }).length === 1;

@@ -33,23 +33,32 @@ type Dependencies = DepartureDeps &
   >;
 
 /** The other tasks that effects call. */
-type TaskDependencies = Pick<Tasks, 'announcer' | 'copies' | 'draining' | 'statusPublisher'>;
+type TaskDependencies = Pick<Tasks, 'announcer' | 'copies' | 'statusPublisher'>;
+
+/** What the task records about its writes. */
+interface Writes {
+  readonly failedVotes: FailedVotes;
+  ofRegister: number;
+}
 
 /** Creates the task that performs the reducer's effects. Once it starts, the shell processes its queued inputs. */
 export function runEffects(parts: Dependencies, tasks: TaskDependencies): Tasks['effects'] {
   const failedVotes = watchFailedVotes(parts);
+  const writes: Writes = { failedVotes, ofRegister: 0 };
   function block(effect: BlockEffect): void {
     // Report when the offline blocks expire, before any such block opens.
     if (parts.shell.state.offline?.untilMs !== undefined) tasks.statusPublisher.publishNow();
     parts.blocks.perform(effect);
   }
   return {
-    start: () => parts.shell.connect({ ...createShellPorts(parts, tasks, failedVotes), block }),
+    start: () => parts.shell.connect({ ...createShellPorts(parts, tasks, writes), block }),
     stop: failedVotes.stop,
+    alarms: failedVotes.alarms,
+    registerWrites: () => writes.ofRegister,
   };
 }
 
-function storagePorts(parts: Dependencies, failedVotes: FailedVotes): StoragePorts {
+function storagePorts(parts: Dependencies, writes: Writes): StoragePorts {
   const { state, deferredStore, log } = parts;
   return {
     persist: ({ register, update }) => {
@@ -66,7 +75,7 @@ function storagePorts(parts: Dependencies, failedVotes: FailedVotes): StoragePor
       );
       if (!stored.ok || register === undefined) return stored;
       parts.blocks.durable?.onRegisterStored(register.estate);
-      parts.reports.registerWrites++;
+      writes.ofRegister++;
       return stored;
     },
     persistAcceptor: (record) => {
@@ -78,7 +87,7 @@ function storagePorts(parts: Dependencies, failedVotes: FailedVotes): StoragePor
       const stored = isFull ? state.store.persistAcceptor(record) : combinedWrite;
       if (stored.ok) return stored;
       log.warn({ owner: record.owner }, stored.error.message);
-      failedVotes.report(stored.error.message);
+      writes.failedVotes.report(stored.error.message);
       return stored;
     },
     persistOffline: (marks) =>
@@ -107,7 +116,7 @@ function storagePorts(parts: Dependencies, failedVotes: FailedVotes): StoragePor
 function createShellPorts(
   parts: Dependencies,
   tasks: TaskDependencies,
-  failedVotes: FailedVotes,
+  writes: Writes,
 ): Omit<ShellPorts, 'block'> {
   const { transport, log, events } = parts;
   const { statusPublisher } = tasks;
@@ -117,7 +126,7 @@ function createShellPorts(
     parts.shell.dispatch({ type: 'tick' });
   }
   return {
-    ...storagePorts(parts, failedVotes),
+    ...storagePorts(parts, writes),
     send: (to, message) => {
       for (const feature of parts.features) feature.sent?.(to, message);
       transport.send(to, message);
@@ -198,7 +207,7 @@ function onEvent(parts: Dependencies, tasks: TaskDependencies, event: ClusterEve
     case 'forgotten':
       return onForgotten(parts, event);
     case 'draining':
-      return tasks.draining.changed(event.isDraining);
+      return parts.log.info({}, event.isDraining ? 'this host drains' : 'this host no longer drains');
     case 'left':
       return onLeft(parts);
     default:

@@ -21,7 +21,7 @@ import {
 } from '../forgetting/unattended.ts';
 import { type DepartureDeps, forget } from '../operations/departures.ts';
 import type { ForgottenEvent, Parts } from '../runtime/parts.ts';
-import type { Task } from '../runtime/tasks.ts';
+import type { Tasks } from '../runtime/tasks.ts';
 import { statusOf, withMemberNames } from '../status/reports.ts';
 import { intervalTask } from './schedule.ts';
 
@@ -45,7 +45,7 @@ interface ForgetTaskState {
 }
 
 /** Creates the task that forgets unreachable members. It does nothing without `forgetAfterMs`. */
-export function watchUnreachable(parts: DepartureDeps): Task {
+export function watchUnreachable(parts: DepartureDeps): Tasks['forgetting'] {
   const forgetAfterMs = parts.options.forgetAfterMs;
   if (forgetAfterMs === undefined) return {};
   const watchState = { gone: {}, forgotten: loadRecentForgets(parts) };
@@ -66,6 +66,7 @@ export function watchUnreachable(parts: DepartureDeps): Task {
   const intervalMs = observationIntervalMs(forgetAfterMs);
   /** The time of the last observation. It is undefined until the task starts. */
   let lastMs: number | undefined;
+  let lastPause: Condition | undefined;
   const check = (): void => {
     const nowMs = performance.now();
     lastMs ??= nowMs;
@@ -73,20 +74,18 @@ export function watchUnreachable(parts: DepartureDeps): Task {
       taskState,
       Math.min(nowMs - lastMs, maxCountedIntervals * intervalMs),
     );
-    if (pauseWarning !== undefined && pauseWarning.cause !== parts.reports.forgetPaused?.cause)
+    if (pauseWarning !== undefined && pauseWarning.cause !== lastPause?.cause)
       parts.log.warn({ code: pauseWarning.code }, warningText(pauseWarning));
-    parts.reports.forgetPaused = pauseWarning;
+    lastPause = pauseWarning;
     lastMs = nowMs;
   };
   const timer = intervalTask(intervalMs, check);
-  parts.reports.forgetInMs = (peer) =>
-    lastMs === undefined ||
-    isNodeInactive(parts) ||
-    !isOperator(parts) ||
-    parts.reports.forgetPaused !== undefined
-      ? undefined
-      : forgetInMs(taskState.watch, peer, { forgetAfterMs, elapsedMs: performance.now() - lastMs });
   return {
+    pauseWarning: () => lastPause,
+    forgetInMs: (peer) =>
+      lastMs === undefined || isNodeInactive(parts) || !isOperator(parts) || lastPause !== undefined
+        ? undefined
+        : forgetInMs(taskState.watch, peer, { forgetAfterMs, elapsedMs: performance.now() - lastMs }),
     start() {
       if (!isOperator(parts)) parts.log.info({}, withMemberNames(parts, notOperatorMessage));
       parts.events.on('forgotten', onEnd);
@@ -112,7 +111,7 @@ function isNodeInactive({ shell: { state } }: DepartureDeps): boolean {
 function observeAndForget(run: ForgetTaskState, elapsedMs: number): Condition | undefined {
   const { parts, forgetAfterMs } = run;
   const { env, transport } = parts;
-  const isOutdated = (parts.reports.unknownMembers?.() ?? []).length > 0;
+  const isOutdated = parts.tasks.contacts.unknownMembers().length > 0;
   if (!isOperator(parts) || isNodeInactive(parts) || isOutdated) {
     run.watch = { gone: {}, forgotten: run.watch.forgotten };
     return undefined;
@@ -169,8 +168,8 @@ const quorumNote = 'last quorum';
 
 /** Creates the task that stops allocation after `forgetAfterMs` without a quorum, if that option is set. */
 export function watchIsolation(
-  parts: Pick<Parts, 'log' | 'options' | 'reports' | 'shell' | 'state'>,
-): Task {
+  parts: Pick<Parts, 'log' | 'options' | 'shell' | 'state'>,
+): Tasks['isolation'] {
   const { shell, state, log } = parts;
   const forgetAfterMs = parts.options.forgetAfterMs;
   if (forgetAfterMs === undefined) {
@@ -204,7 +203,7 @@ export function watchIsolation(
       ? forgetAfterMs
       : lastQuorumMs + forgetAfterMs - performance.now();
   };
-  return {
+  const task: Tasks['isolation'] = {
     start() {
       const ageMs = Date.now() - (storedQuorumMs(parts) ?? Date.now());
       // If the clock is behind the stored time, the age of the last quorum is unknown, so treat it as expired.
@@ -212,7 +211,7 @@ export function watchIsolation(
       writtenMs = storedQuorumMs(parts) === undefined ? Number.NEGATIVE_INFINITY : lastQuorumMs;
       // Set `allocationLeftMs` only once the task starts. That change makes the agent write to agent.json how long
       // plugins may still allocate.
-      parts.reports.allocationLeftMs = msUntilIsolated;
+      task.allocationLeftMs = msUntilIsolated;
       check();
       timer.start();
     },
@@ -221,6 +220,7 @@ export function watchIsolation(
       storeQuorumTime();
     },
   };
+  return task;
 }
 
 function storedQuorumMs({ state }: Pick<Parts, 'state'>): number | undefined {

@@ -119,7 +119,8 @@ class ManagedNetwork implements Feature {
   }
 }
 
-function waitingForRoute({
+/** The waiting entry for a route that the agent could not write. @internal */
+export function waitingForRoute({
   prefix,
   reason: detail,
   isRefused,
