@@ -151,7 +151,7 @@ export const handover: readonly Mutant[] = [
     'borrowedTakenForStray',
     'a borrowed block that is in use counts as lost',
     'cluster/handover/schedule.ts',
-    "if (input.type === 'published') onWithdrawalFailed(turn, input);",
+    'if (isOpenReport(input)) onWithdrawalFailed(turn, input);',
     '',
   ),
   situationMutant(

@@ -61,7 +61,7 @@ export function findProblem({ violation, nodes }: Cluster): string | undefined {
 function chosenWhileCutOff(sim: Simulator): string | undefined {
   const { cluster, peers, last } = setUp(sim, 7);
   // Open a block, so that the next request needs no write to the register.
-  last.take({ type: 'wanted', pool: pool.name, excluded: last.program?.ranges ?? [] });
+  last.take({ type: 'rangeWanted', pool: pool.name, excluded: last.program?.ranges ?? [] });
   wait(cluster, 1_000);
   cutOff(cluster, [last]);
   request(last);

@@ -4,7 +4,7 @@
  * Guarantees: a range is stored only once it is pinned, and the reducer drops it only after it has left the disk. A start
  * withdraws no block before it knows whether its disk lacks a range.
  */
-import { bitsOf, formatAddress, prefixOf } from '../address/index.ts';
+import { prefixOf } from '../address/index.ts';
 import { departedPins } from '../cluster/blocks/index.ts';
 import type { Env, Input, OfflineMarks, Piece } from '../cluster/contract/index.ts';
 import {
@@ -117,9 +117,7 @@ export class RangeKeeper {
 
   /** Asks the reducer to open this block, and to get it from its owner if necessary. */
   requestBlock({ pool, prefix }: Piece): void {
-    const first = prefixOf(prefix);
-    const requested = `${formatAddress(first)}/${bitsOf(first.family)}`;
-    this.ports.dispatch({ type: 'wanted', pool, requested });
+    this.ports.dispatch({ type: 'rangeWanted', pool, prefix });
   }
 
   /** Begins to pin open blocks. `confirm` or `abandon` must follow. */

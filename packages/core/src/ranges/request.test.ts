@@ -34,7 +34,7 @@ function countsOn({ state, replica, disk }: SimNode) {
 it('an open block becomes no range until a quorum has stored its pin', () => {
   const { a, b, c, wait, request } = setUp();
   const before = a.program?.ranges ?? [];
-  a.take({ type: 'wanted', pool: pool.name, excluded: before });
+  a.take({ type: 'rangeWanted', pool: pool.name, excluded: before });
   wait(1_000);
   expect(a.state?.blocks.size).toBe(2);
   for (const other of [b, c]) other.crash('crash', true);

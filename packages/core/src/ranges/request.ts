@@ -162,7 +162,7 @@ export class RangeAttempt {
     if (missing.length === full.length) return ok(blocks);
     if (!this.#isAskDue()) return undefined;
     for (const pool of missing)
-      dispatch({ type: 'wanted', pool: pool.name, excluded: unchoosableBlocks(state, pool) });
+      dispatch({ type: 'rangeWanted', pool: pool.name, excluded: unchoosableBlocks(state, pool) });
     return undefined;
   }
 

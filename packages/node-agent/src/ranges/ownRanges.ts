@@ -110,10 +110,10 @@ export class OwnRanges extends RangeKeeper {
   }
 
   /** What an effect on a block leads to. A block opens without any file, and a range always counts as in use. */
-  outcomeOf({ type, prefix }: BlockEffect): 'published' | 'withdrawn' | undefined {
+  outcomeOf({ type, prefix }: BlockEffect): 'rangeOpen' | 'withdrawn' | undefined {
     if (type === 'closeBlock') return undefined;
     const isChosen = this.chosen.some((each) => each.prefix === prefix);
-    return type === 'withdrawBlock' && !isChosen ? 'withdrawn' : 'published';
+    return type === 'withdrawBlock' && !isChosen ? 'withdrawn' : 'rangeOpen';
   }
 
   /** Calls the listeners. */

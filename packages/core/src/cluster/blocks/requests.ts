@@ -4,7 +4,7 @@
  * Guarantee: the node acts only on the answer to its latest request for a block. It therefore never releases a block
  * while a request to open it is under way.
  */
-import type { Effect, Input, Piece } from '../contract/index.ts';
+import { type Effect, type Input, isOpenReport, type Piece } from '../contract/index.ts';
 import { blockKey, type NodeState, sliceOf, type Turn } from '../state/index.ts';
 
 type BlockEffect = Extract<Effect, { readonly type: `${string}Block` }>;
@@ -32,7 +32,7 @@ export function amendBlockEffect({ state, effects }: Turn, effect: BlockEffect):
  * - `lent`, because a handover makes one check at a time and waits for its answer.
  */
 export function isStaleAnswer(state: NodeState, input: Input): boolean {
-  if (input.type !== 'published' && input.type !== 'withdrawn') return false;
+  if (!isOpenReport(input) && input.type !== 'withdrawn') return false;
   const latest = latestRequest(state, input);
   return input.request !== undefined && latest !== undefined && input.request !== latest;
 }

@@ -1,5 +1,5 @@
 /**
- * Owns: the types of the reducer's inputs, effects, messages and tuning.
+ * Owns: the types of the reducer's inputs, effects, messages and tuning, and which inputs mean the same.
  * May call: no other module.
  * Never: decide anything.
  */
@@ -23,6 +23,7 @@ export {
   type ReportedPoolAddition,
   type SurveyAnswer,
 } from './messages.ts';
+export { type Demand, demandOf, isDemand, isOpenReport } from './sharedInputs.ts';
 export {
   checkpointTuning,
   defaultTuning,

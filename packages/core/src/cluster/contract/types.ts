@@ -172,6 +172,15 @@ export type Input =
   | { readonly type: 'namedRanges'; readonly ranges: readonly Cidr[] }
   /** Replaces the `chosenBlocks` of the start. `isEstablished` means that the peer's first start has succeeded. */
   | { readonly type: 'chosen'; readonly blocks: readonly Piece[]; readonly isEstablished: boolean }
+  /** The program of a peer waits for any range of this pool that is outside `excluded`. */
+  | { readonly type: 'rangeWanted'; readonly pool: string; readonly excluded: readonly Cidr[] }
+  /** The program of a peer waits for exactly this range. */
+  | ({ readonly type: 'rangeWanted' } & Piece)
+  /**
+   * Reports that a peer's block is open, so that its program may choose it. Such a block has no files: it opens at once,
+   * and stays open while it is chosen. For `request`, see `published`.
+   */
+  | ({ readonly type: 'rangeOpen'; readonly request?: number } & Piece)
   /** The program of a peer replaces the departed member `former`, and asks for one of the blocks that it pins. */
   | ({ readonly type: 'inherit'; readonly former: MemberId } & Piece)
   /** The program of a peer confirms that its copied state directory lacks nothing. */

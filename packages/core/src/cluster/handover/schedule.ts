@@ -1,7 +1,7 @@
 /** The inputs, messages and timers of handovers. A node that has never taken part in one has no state for them. */
 import type { MemberId } from '../../crypto/types.ts';
 import { waiting } from '../../diagnostics/index.ts';
-import type { Input, Waiting } from '../contract/index.ts';
+import { type Input, isOpenReport, type Waiting } from '../contract/index.ts';
 import { estateOf, type NodeState, type Turn } from '../state/index.ts';
 import {
   blockKeyOf,
@@ -47,7 +47,7 @@ export function advanceHandovers(turn: Turn, input: Input): void {
   }
   if (state.handovers === undefined && earmarkedHoldings(estateOf(state)).length === 0) return;
   if (input.type === 'lent') onVmChecked(turn, input);
-  if (input.type === 'published') onWithdrawalFailed(turn, input);
+  if (isOpenReport(input)) onWithdrawalFailed(turn, input);
   if (input.type === 'withdrawn') {
     onBlockWithdrawn(turn, input);
     if (state.handovers?.receivedRequests.has(blockKeyOf(input)))

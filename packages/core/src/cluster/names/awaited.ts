@@ -10,7 +10,7 @@ import type { Cidr } from '../../address/types.ts';
 import { bookPool, usableCount } from '../../book/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { Pool } from '../../pool/types.ts';
-import type { Input, Message, NameBinding, Piece } from '../contract/index.ts';
+import type { Demand, Message, NameBinding, Piece } from '../contract/index.ts';
 import { seemsAlive } from '../members/index.ts';
 import {
   backlogBlocks,
@@ -54,7 +54,7 @@ const persistentRefusalCauses: ReadonlySet<unknown> = new Set([
 ]);
 
 /** Handles a waiting container in a sticky pool. It waits either for a specific address or for any address. */
-export function onStickyAddressWanted(turn: Turn, input: Extract<Input, { type: 'wanted' }>): void {
+export function onStickyAddressWanted(turn: Turn, input: Demand): void {
   const { state, env } = turn;
   const { names } = sliceOf(state, 'names');
   const pool = state.pools.get(input.pool);

@@ -6,7 +6,14 @@
 import { prefixOf } from '../../address/index.ts';
 import type { ObservedBinding } from '../../claims/agent/observedNames.ts';
 import { containing, type Holding } from '../../estate/index.ts';
-import type { Input, NameBinding, Piece } from '../contract/index.ts';
+import {
+  demandOf,
+  type Input,
+  isDemand,
+  isOpenReport,
+  type NameBinding,
+  type Piece,
+} from '../contract/index.ts';
 import {
   estateOf,
   mayOpenBlocks,
@@ -98,8 +105,8 @@ export function advanceNames(turn: Turn, input: Input): void {
   if (names === undefined) return;
   if (input.type === 'namesSeen') onNamesSeen(turn, input);
   if (input.type === 'dropName') onDropName(turn, input);
-  if (input.type === 'wanted') onStickyAddressWanted(turn, input);
-  if (input.type === 'published') onSpaceArrived(turn, input);
+  if (isDemand(input)) onStickyAddressWanted(turn, demandOf(input));
+  if (isOpenReport(input)) onSpaceArrived(turn, input);
   // Check the bindings after each write, because this node may have gained addresses, or learned what it owns.
   const mayOwnershipDiffer = input.type === 'persisted';
   const isCompareDue = env.nowMs >= names.compareAtMs;

@@ -27,7 +27,7 @@ import {
   onTakeCheckpoint,
 } from '../checkpoints/index.ts';
 import { onPersisted, onPersistFailed } from '../commit/index.ts';
-import type { Effect, Input, Message } from '../contract/index.ts';
+import { type Demand, demandOf, type Effect, type Input, type Message } from '../contract/index.ts';
 import {
   expireDonorRequests,
   onAck,
@@ -185,12 +185,12 @@ function onHostInput(turn: Turn, input: Input): void {
     case 'withheld':
       return onWithheldAddresses(turn, input);
     case 'wanted':
-      return input.requested === undefined
-        ? onBlockWanted(turn, input)
-        : onAddressRequested(turn, input.pool, input.requested);
+    case 'rangeWanted':
+      return onDemand(turn, demandOf(input));
     case 'inherit':
       return onInheritBlock(turn, input);
     case 'published':
+    case 'rangeOpen':
       return onBlockPublished(turn, input);
     case 'withdrawn':
       return onWithdrawnFromRunDir(turn, input);
@@ -209,6 +209,11 @@ function onHostInput(turn: Turn, input: Input): void {
     case 'standDown':
       return standDown(turn);
   }
+}
+
+function onDemand(turn: Turn, demand: Demand): void {
+  if (demand.requested === undefined) onBlockWanted(turn, demand);
+  else onAddressRequested(turn, demand.pool, demand.requested);
 }
 
 function onStart(turn: Turn, input: Extract<Input, { type: 'start' }>): void {

@@ -30,7 +30,7 @@ import {
   recordUsage,
   usableEstate,
 } from '../blocks/index.ts';
-import type { Input } from '../contract/index.ts';
+import type { Demand, Input, Piece } from '../contract/index.ts';
 import {
   clearDonorAnswers,
   endBackoff,
@@ -128,8 +128,8 @@ export function ensureSupply(turn: Turn): void {
   shedOutOfZoneSpace(turn);
 }
 
-/** Handles a plugin's request for a block, made because its ADD found no free address. */
-export function onBlockWanted(turn: Turn, input: Extract<Input, { type: 'wanted' }>): void {
+/** Handles a request for any block, from a plugin whose ADD found no free address or from a peer that wants a range. */
+export function onBlockWanted(turn: Turn, input: Demand): void {
   const { state, env } = turn;
   const pool = state.pools.get(input.pool);
   if (pool === undefined || isOutsideZone(state, pool.name)) return;
@@ -169,10 +169,10 @@ function allocationRate(state: NodeState, pool: string): AllocationRate {
 }
 
 /**
- * Handles the report that a block is open in the run directory. Either it was just published, or it could not be
- * withdrawn because it came into use again.
+ * Handles the report that a block is open. Either it has just opened, or it could not be withdrawn because it came
+ * into use again.
  */
-export function onBlockPublished(turn: Turn, input: Extract<Input, { type: 'published' }>): void {
+export function onBlockPublished(turn: Turn, input: Piece): void {
   const { state, env } = turn;
   const { pool: name, prefix } = input;
   grantEarmarkedBlock(turn, input, false);

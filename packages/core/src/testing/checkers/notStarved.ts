@@ -5,6 +5,7 @@ import type { Cidr } from '../../address/types.ts';
 import { usableBlocks } from '../../book/automatic.ts';
 import { bookPool } from '../../book/index.ts';
 import { allowedEstate, overlapSize } from '../../cluster/blocks/index.ts';
+import { demandOf, isDemand } from '../../cluster/contract/index.ts';
 import { estateOf, isOfflineBlock, isSticky, type NodeState } from '../../cluster/state/index.ts';
 import { ofUse } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
@@ -63,10 +64,12 @@ export function noStarvedNode(): Checker {
         return nowMs - lastReleaseMs < maxRequestGapMs
           ? undefined
           : checkFullPoolReports(node, state, checkedShortages);
-      if (input.type !== 'wanted' || input.requested !== undefined) return undefined;
+      if (!isDemand(input)) return undefined;
+      const { requested, excluded = [] } = demandOf(input);
+      if (requested !== undefined) return undefined;
       const waitsByPool = waits.get(node) ?? new Map<string, UnservedWait>();
       waits.set(node, waitsByPool);
-      const availableNow = grantableBlocks(node, input.pool, input.excluded ?? []);
+      const availableNow = grantableBlocks(node, input.pool, excluded);
       const previousWait = waitsByPool.get(input.pool);
       const stillAvailable =
         previousWait?.available.filter((each) => availableNow.includes(each)) ?? [];

@@ -6,6 +6,7 @@ import { formatPrefix, prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
 import { blockOf, bookPool } from '../../book/index.ts';
 import { allowedEstate, isMovableOfflineBlock } from '../../cluster/blocks/index.ts';
+import { demandOf, isDemand } from '../../cluster/contract/index.ts';
 import { blockKey, estateOf, isOfflineBlock } from '../../cluster/state/index.ts';
 import { containing, type Estate } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
@@ -31,11 +32,13 @@ export function requestServed(): Checker {
     invariant: 'L8',
     says: 'a container gets a free address that it requests, on any node',
     stepped(node, input) {
-      if (input.type !== 'wanted' || input.requested === undefined) return undefined;
+      if (!isDemand(input)) return undefined;
+      const { requested } = demandOf(input);
+      if (requested === undefined) return undefined;
       const { nowMs, healedAtMs = Number.POSITIVE_INFINITY } = node.cluster;
       const pool = node.state?.pools.get(input.pool);
       if (nowMs - healedAtMs < recoveryGraceMs || pool === undefined) return undefined;
-      const block = formatPrefix(blockOf(bookPool(pool), prefixOf(input.requested)));
+      const block = formatPrefix(blockOf(bookPool(pool), prefixOf(requested)));
       const key = `${node.name} ${blockKey(pool.name, block)}`;
       const previousWait = waits.get(key);
       waits.delete(key);
@@ -49,7 +52,7 @@ export function requestServed(): Checker {
           : nowMs;
       waits.set(key, { sinceMs, lastMs: nowMs });
       if (nowMs - sinceMs < blockTimeoutMs) return undefined;
-      return `a container on ${node.name} waits without success for ${input.requested}, and ${location}`;
+      return `a container on ${node.name} waits without success for ${requested}, and ${location}`;
     },
   };
 }

@@ -13,8 +13,8 @@ import type { Space } from './space.ts';
 /** A change to a block, or to the usage of all blocks, since the last poll. */
 export type RunEvent =
   | {
-      /** Whether the block was published or withdrawn. */
-      readonly type: 'published' | 'withdrawn';
+      /** Whether the block was published, opened on a peer, or withdrawn. */
+      readonly type: 'published' | 'rangeOpen' | 'withdrawn';
       /** The name of the block's pool. */
       readonly pool: string;
       /** The block's prefix, in canonical form. */

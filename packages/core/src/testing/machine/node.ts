@@ -2,7 +2,7 @@
  * One simulated node: a shell around the real reducer. It performs effects in order, on a simulated
  * disk, network and run directory, and can be killed between any two of them.
  */
-import type { Tuning } from '../../cluster/contract/index.ts';
+import { isDemand, isOpenReport, type Tuning } from '../../cluster/contract/index.ts';
 import {
   type Alarm,
   createNode,
@@ -352,7 +352,7 @@ export class SimNode implements Machine {
     running.env.wallMs = wallMsOf(this);
     const wasSuspended = elapsedMs > running.state.tuning.forgetRestMs / 2;
     if (wasSuspended && input.type !== 'start') this.step(running, { type: 'stoodStill' });
-    const inputType = input.type === 'message' ? input.message.type : input.type;
+    const inputType = stepNameOf(input);
     cluster.stepping(this, inputType);
     let effects: readonly Effect[];
     try {
@@ -385,4 +385,11 @@ export class SimNode implements Machine {
       if (generation === this.timerGeneration) this.take({ type: 'tick' });
     });
   }
+}
+
+/** Names a step in the history's hash, and as the cause of a write. Inputs that the reducer treats alike share a name. */
+function stepNameOf(input: Input): string {
+  if (input.type === 'message') return input.message.type;
+  if (isDemand(input)) return 'wanted';
+  return isOpenReport(input) ? 'published' : input.type;
 }

@@ -9,7 +9,7 @@ export function peerRunDir(isChosen: (prefix: Cidr) => boolean): RunDir {
   return {
     aim(goal, pool, prefix, _isNew, _skipsCooldown, _handover, request = 0) {
       if (goal === 'close') return;
-      const type = goal === 'withdraw' && !isChosen(prefix) ? 'withdrawn' : 'published';
+      const type = goal === 'withdraw' && !isChosen(prefix) ? 'withdrawn' : 'rangeOpen';
       events.push({ type, pool, prefix, request });
     },
     poll: () => events.splice(0),
