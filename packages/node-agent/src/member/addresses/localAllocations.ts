@@ -12,7 +12,7 @@ import type { LocalTotals } from './localTotals.ts';
 import type { PoolFacts } from './unavailable.ts';
 
 /** Selects allocations. It sees blocks and addresses in address order. */
-export type AllocationFilter = (pool: string, prefix: Prefix) => boolean;
+type AllocationFilter = (pool: string, prefix: Prefix) => boolean;
 
 /** What only the allocator knows about an address. */
 export type LocalDetail = Pick<
