@@ -49,9 +49,6 @@ export async function assembleHost(
     findings,
     poolFiles: createPoolFiles(() => parts),
     probeExempt: new Map(),
-    get host() {
-      return parts;
-    },
     get pools() {
       return pools();
     },

@@ -145,7 +145,6 @@ export class Containers implements Feature {
     if (parts.shell.isStopped) return ok(created.value.runDirectory.stop());
     this.host = created.value;
     this.announcing = hostAnnouncing(created.value);
-    parts.host = created.value;
     return ok(undefined);
   }
 

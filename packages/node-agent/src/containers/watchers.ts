@@ -24,10 +24,3 @@ export interface Watchers {
 export interface WatchedHost extends Host {
   readonly watchers: Watchers;
 }
-
-// Delete this, with its two assignments, when no code reads `parts.host`.
-declare module '../member/runtime/parts.ts' {
-  interface Parts {
-    host?: WatchedHost | undefined;
-  }
-}

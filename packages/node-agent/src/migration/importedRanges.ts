@@ -63,7 +63,7 @@ export function storeImportedRanges(
     [importedRangesNote]: ranges.join(' ') || undefined,
   });
   if (!stored.ok) return stored;
-  const named = loadNamedRanges(parts, parts.pools);
+  const named = loadNamedRanges(parts, hostOf(parts)?.pools ?? []);
   if (!named.ok) return named;
   parts.shell.dispatch({ type: 'namedRanges', ranges: named.value });
   hostOf(parts)?.poolFiles.write();

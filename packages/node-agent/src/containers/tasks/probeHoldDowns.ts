@@ -57,7 +57,6 @@ type Dependencies = Pick<
   | 'events'
   | 'pools'
   | 'findings'
-  | 'host'
   | 'routing'
   | 'probeExempt'
 >;

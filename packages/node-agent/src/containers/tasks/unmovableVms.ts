@@ -77,7 +77,7 @@ async function searchUnmovableVm(parts: Parts, vm: string): Promise<VmObjection>
   const answers = await Promise.all(others.map((member) => awaitAnswer(parts, member, vm)));
   const [refusal] = others.flatMap((member, at) =>
     (answers[at] ?? []).flatMap(
-      (row) => refusalFor(row, nameOrId(namedMember(env, member)), parts.pools) ?? [],
+      (row) => refusalFor(row, nameOrId(namedMember(env, member)), parts.blocks.pools()) ?? [],
     ),
   );
   if (refusal !== undefined) return { refusal };

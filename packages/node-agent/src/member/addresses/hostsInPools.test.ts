@@ -1,8 +1,7 @@
 import { must } from '@hedgerow/core';
 import { parsePoolSpec } from '@hedgerow/core/internal/pool';
 import { expect, it, vi } from 'vitest';
-import type { Parts } from '../runtime/parts.ts';
-import { hostsInPools } from './localPools.ts';
+import { hostsInPools, type PoolSources } from './localPools.ts';
 
 it('hostsInPools scans the members again only after they or the pools have changed', () => {
   const members = new Map([
@@ -13,7 +12,7 @@ it('hostsInPools scans the members again only after they or the pools have chang
   const walks = vi.spyOn(members, Symbol.iterator as never);
   const inside = (prefix: string): readonly string[] => {
     const parts = { pools: [must(parsePoolSpec(`lan=${prefix}`))], env: { replica } };
-    return hostsInPools(parts as unknown as Parts).map(([member]) => member);
+    return hostsInPools(parts as unknown as PoolSources).map(([member]) => member);
   };
   expect([inside('192.0.2.0/24'), inside('192.0.2.0/24')]).toEqual([['Ka'], ['Ka']]);
   expect(walks).toHaveBeenCalledTimes(1);

@@ -8,6 +8,7 @@ import type { Holding } from '@hedgerow/core/internal/estate';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { announcedAddressesInPool } from '../machine/poolAddresses.ts';
 import type { Parts } from '../runtime/parts.ts';
+import { machinePools } from '../runtime/poolKinds.ts';
 import type { MachineFindings } from './localAllocations.ts';
 import { prefixesWithCause, type UnavailablePrefix, unavailablePrefixes } from './unavailable.ts';
 
@@ -27,7 +28,7 @@ export function unavailableOnMember(
   pool: Pool,
 ): readonly UnavailablePrefix[] {
   const { machine } = blocks.allocations;
-  const pools = machine ? blocks.pools() : [];
+  const pools = machinePools({ blocks });
   return unavailableOnNode({ env, shell, options, pools, findings: machine?.findings }, pool);
 }
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { must } from '@hedgerow/core';
 import { bytesOf } from '@hedgerow/core/internal/replica';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { containers } from '../../containers/feature.ts';
+import { containers, hostOf } from '../../containers/feature.ts';
 import type { Host } from '../../containers/host.ts';
 import { runLocation } from '../../containers/locations.ts';
 import { ipam } from '../../ipam/feature.ts';
@@ -30,12 +30,13 @@ afterEach(() => {
 
 async function assembled(): Promise<Host> {
   const places = { stateDir: join(home, 'state'), runDir: join(home, 'run') };
-  return must(
+  const parts = must(
     await openParts({ ...places, bootId, listen: [], name: 'alder' }, state, [
       ipam(),
       containers(),
     ]),
-  ).host as Host;
+  );
+  return hostOf(parts) as Host;
 }
 
 it('an assembled agent opens no block, relays no gossip and does not listen before it starts', async () => {

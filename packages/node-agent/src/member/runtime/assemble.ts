@@ -53,9 +53,6 @@ export async function assembleParts(
     failedChecks: new Map(),
     features: [],
     blocks: noBlockUser,
-    get pools() {
-      return assembled.host?.pools ?? [];
-    },
     get tasks() {
       return tasks;
     },

@@ -6,7 +6,6 @@ import type { ClusterEvent, Env, Waiting } from '@hedgerow/core/internal/cluster
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { LibraryKind } from '@hedgerow/core/internal/diagnostics';
 import type { Genesis } from '@hedgerow/core/internal/membership';
-import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Versioned } from '@hedgerow/core/internal/register';
 import type { AgentEvents, AgentOptions } from '../../contract/agent.ts';
 import type { LeaveReport } from '../../contract/departures.ts';
@@ -29,7 +28,7 @@ export interface StoredNode {
   readonly options: AgentOptions;
   readonly log: Log;
   readonly name: string;
-  /** The genesis without its pools, which may be outdated. Use `Parts.pools` for those. */
+  /** The genesis without its pools, which may be outdated. See `poolKinds.ts` for those. */
   readonly genesis: Omit<Genesis, 'pools'>;
   readonly state: OpenedState;
   /** True if this start found its state directory copied, moved or restored, and `alone` does not override that. */
@@ -68,8 +67,6 @@ export interface Parts extends StoredNode {
   readonly features: Feature[];
   /** The feature that uses this member's blocks. */
   blocks: BlockUser;
-  /** The current pools whose containers this agent serves; see also `poolKinds.ts`. An authority may change them at any time. */
-  readonly pools: readonly Pool[];
   readonly transport: Transport;
   readonly preSharedKeys: PreSharedKeys;
   readonly guests: GuestTracker;

@@ -1,6 +1,7 @@
 /** Separates the pools by what they serve: blocks for hosts and peers, or the names of `durable=only`. */
 import type { Env } from '@hedgerow/core/internal/cluster';
 import type { Pool } from '@hedgerow/core/internal/pool';
+import type { BlockUser } from '../feature.ts';
 
 interface PoolSource {
   readonly env: Pick<Env, 'replica'>;
@@ -14,6 +15,11 @@ export function allPools({ env }: PoolSource): readonly Pool[] {
 /** Returns the current pools that have blocks, which are those without `durable=only`. */
 export function rangePools(source: PoolSource): readonly Pool[] {
   return allPools(source).filter((pool) => !pool.durable);
+}
+
+/** Returns the pools whose addresses are used on the member's own machine. */
+export function machinePools({ blocks }: { readonly blocks: BlockUser }): readonly Pool[] {
+  return blocks.allocations.machine ? blocks.pools() : [];
 }
 
 /** The current pools with `durable=only`. */

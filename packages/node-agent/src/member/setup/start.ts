@@ -8,6 +8,7 @@ import type { MachineIds } from '../../contract/agent.ts';
 import type { StartInput } from '../feature.ts';
 import { readMachineIds } from '../machine/machine.ts';
 import type { Parts } from '../runtime/parts.ts';
+import { machinePools } from '../runtime/poolKinds.ts';
 import { recordCheckFailure } from '../runtime/failedChecks.ts';
 import { loadClones, repeatedRecoveryFlags, type Store } from '../store/index.ts';
 
@@ -47,7 +48,7 @@ export function buildStartInput(parts: Parts): Result<StartInput> {
   if (options.pinBlocks === 'on' && !offlineSettings.pinsBlocks)
     parts.log.warn({}, 'this host pins no blocks, because it has `forgetAfterMs` or no hold-down');
   const missingIdReason = missingIdWarning(state.store, machine, offlineSettings.offlineBlocks);
-  if (missingIdReason !== undefined && parts.pools.length > 0)
+  if (missingIdReason !== undefined && machinePools(parts).length > 0)
     recordCheckFailure(parts, 'machine', missingIdReason);
   const isUnconfirmed = parts.isCopied || clones.value.isUnconfirmed || clones.value.isClone;
   return ok({

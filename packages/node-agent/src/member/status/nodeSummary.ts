@@ -13,6 +13,7 @@ import * as z from 'zod';
 import type { BlockUse, NodeTold, PoolUse } from '../../contract/status.ts';
 import { version } from '../../support/version.ts';
 import type { Parts } from '../runtime/parts.ts';
+import { machinePools } from '../runtime/poolKinds.ts';
 import { statusOf } from './reports.ts';
 
 /** The most blocks in a report, so that it fits into one frame. */
@@ -82,7 +83,7 @@ export function ownSummary(parts: Parts): Omit<NodeTold, 'clockAheadMs'> {
     version,
     upMs: uptimeMs,
     pools: pools.map(({ name, free, holdings }): PoolUse => {
-      const pool = parts.pools.find((each) => each.name === name);
+      const pool = machinePools(parts).find((each) => each.name === name);
       const blocks = holdings.map(
         ({ version: _, size, usable, ...block }): BlockUse => ({
           ...block,

@@ -10,7 +10,7 @@ import { membershipWarnings, unconfirmedPeerWarnings } from './warnings.ts';
 
 type Dependencies = Pick<
   Parts,
-  'env' | 'features' | 'audience' | 'library' | 'options' | 'shell' | 'tasks'
+  'env' | 'features' | 'audience' | 'options' | 'shell' | 'tasks'
 >;
 
 /**

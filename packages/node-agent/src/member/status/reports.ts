@@ -29,6 +29,7 @@ import { version } from '../../support/version.ts';
 import { listenAddresses } from '../runtime/network.ts';
 import { otherClusterAlarms } from '../runtime/otherClusters.ts';
 import type { Parts } from '../runtime/parts.ts';
+import { machinePools } from '../runtime/poolKinds.ts';
 import { voteOf } from '../vote.ts';
 import { drainStatus } from './drains.ts';
 import { noticeFields } from './notices.ts';
@@ -47,11 +48,9 @@ export type StatusSources = Pick<
   | 'env'
   | 'features'
   | 'audience'
-  | 'library'
   | 'genesis'
   | 'name'
   | 'options'
-  | 'pools'
   | 'shell'
   | 'startedMs'
   | 'state'
@@ -126,12 +125,12 @@ export function statusOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>
  * Corrects the waiting entry `quorum` if no pool serves containers, or plugins have already stopped allocating. Only
  * the block user knows when an earlier start last confirmed the blocks, so the reducer cannot tell.
  */
-function withAllocationState({ pools, blocks }: StatusSources, entry: Waiting): Waiting {
+function withAllocationState(parts: StatusSources, entry: Waiting): Waiting {
   if (entry.code !== 'quorum' || entry.cause !== 'unreachable') return entry;
   const args = entry.args as WaitingArguments['quorum']['unreachable'];
-  if (pools.length === 0)
+  if (machinePools(parts).length === 0)
     return waiting('quorum', 'unreachable', { ...args, allocation: 'no-containers' });
-  if (args.allocation !== 'expires' || !blocks.hasExpired()) return entry;
+  if (args.allocation !== 'expires' || !parts.blocks.hasExpired()) return entry;
   return waiting('quorum', 'unreachable', { ...args, allocation: 'expired' });
 }
 

@@ -37,7 +37,6 @@ export function node({
   return {
     options: { stateDir: '/nonexistent' },
     name: 'alder',
-    pools,
     genesis,
     startedMs: 0,
     env: {

@@ -41,7 +41,6 @@ function node(options: Partial<Parts['options']> = {}, last?: object) {
     },
     transport: { addresses: () => [] },
     events: new EventEmitter(),
-    pools: [],
     blocks: noBlockUser,
     features: [{ announcing: { onAnnounced: () => world.rounds++ } }],
   } as unknown as Parts;

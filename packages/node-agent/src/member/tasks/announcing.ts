@@ -15,6 +15,7 @@ import { dialAddresses } from '../machine/announcement.ts';
 import { hostAddresses } from '../machine/host.ts';
 import { listenAddresses } from '../runtime/network.ts';
 import type { Parts } from '../runtime/parts.ts';
+import { machinePools } from '../runtime/poolKinds.ts';
 import type { Tasks } from '../runtime/tasks.ts';
 import { levelOfFeatures, prepareLevelAnnouncement } from './optionalLevels.ts';
 import { intervalTask } from './schedule.ts';
@@ -28,7 +29,6 @@ type Dependencies = Pick<
   | 'log'
   | 'name'
   | 'options'
-  | 'pools'
   | 'shell'
   | 'state'
   | 'transport'
@@ -46,7 +46,7 @@ type AnnouncementBody = Extract<Input, { type: 'announce' }>['body'];
 function machineAddresses(parts: Dependencies): readonly string[] {
   return parts.features.reduce(
     (found, { announcing }) => announcing?.machineAddresses?.(found) ?? found,
-    hostAddresses(parts.pools),
+    hostAddresses(machinePools(parts)),
   );
 }
 
@@ -113,11 +113,12 @@ export function announceAddresses(
  * they learn of it, and would route by an outdated list of ranges.
  */
 function isUrgent(
-  { pools }: Dependencies,
+  parts: Dependencies,
   body: AnnouncementBody,
   inPools: readonly Cidr[],
 ): boolean {
   if (body.inPools?.some((prefix) => !inPools.includes(prefix))) return true;
+  const pools = machinePools(parts);
   return announcedRanges(pools, body).length < announcedRanges(pools, { inPools }).length;
 }
 
@@ -154,7 +155,7 @@ function createRangeCheck(parts: Dependencies, onChange: () => void): () => void
     lastRangesJson = rangesJson;
   }
   return () => {
-    if (isScheduled || !parts.pools.some(hasHostRanges)) return;
+    if (isScheduled || !machinePools(parts).some(hasHostRanges)) return;
     isScheduled = true;
     setTimeout(compare, rangeDebounceMs).unref();
   };
@@ -202,10 +203,10 @@ function buildAnnouncement(
   const endpoints = nodeAddresses.length > 0 ? nodeAddresses : detectedEndpoints;
   const isCutOff = hosts.length === 0 && poolAddresses.length === 0;
   const ownAddresses = isCutOff
-    ? withoutRangeGateways(parts.pools, lastAnnouncement ?? {}).map(formatPrefix)
+    ? withoutRangeGateways(machinePools(parts), lastAnnouncement ?? {}).map(formatPrefix)
     : poolAddresses;
   const addressesInPools = withRangeGateways(
-    parts.pools,
+    machinePools(parts),
     ownAddresses,
     ownRanges(parts.shell.state),
   );
