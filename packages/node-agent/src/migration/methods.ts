@@ -3,7 +3,6 @@
  * other members to confirm it.
  */
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import {
   contains,
@@ -39,6 +38,7 @@ import { allPools } from '../member/runtime/poolKinds.ts';
 import { withMemberNames } from '../member/status/reports.ts';
 import { hostPrefix } from '../support/addresses.ts';
 import { checkOptionNames, checkOptions, optional, required } from '../support/options.ts';
+import { waitUntil } from '../support/waitUntil.ts';
 import { importedRangesAfter, storeImportedRanges } from './importedRanges.ts';
 import {
   checkMembersCanConfirm,
@@ -88,7 +88,7 @@ const propagationTimeoutMs = 3_000;
 const finalScanMs = 1_000;
 
 /** Waits for a condition. False when the time of this call is up or the agent has stopped. */
-type WaitUntil = (condition: () => boolean) => Promise<boolean>;
+type WaitInStep = (condition: () => boolean) => Promise<boolean>;
 
 type RangeStep = Extract<FenceStep, { range: unknown }>;
 
@@ -102,9 +102,12 @@ async function migrate(
   const step = readStep(request, allPools(parts), admissions.mayOrder(parts.state.key.member));
   if (!step.ok) return step;
   const deadlineMs = performance.now() + stepTimeoutMs;
-  const waitUntil: WaitUntil = async (condition) => {
-    while (!stopSignal.aborted && !condition() && performance.now() < deadlineMs)
-      await sleep(pollIntervalMs);
+  const waitInStep: WaitInStep = async (condition) => {
+    const timeoutMs = deadlineMs - performance.now();
+    await waitUntil(() => stopSignal.aborted || condition(), {
+      timeoutMs,
+      intervalMs: pollIntervalMs,
+    });
     return !stopSignal.aborted && condition();
   };
   const { pool } = request;
@@ -114,12 +117,12 @@ async function migrate(
   if (!checked.ok) return refuse(checked.error.code, withMemberNames(parts, checked.error.message));
   const result =
     step.value.step === 'begin' || step.value.step === 'undo'
-      ? await raiseFence(parts, request, step.value, waitUntil)
-      : await recordStep(parts, pool, step.value, waitUntil);
+      ? await raiseFence(parts, request, step.value, waitInStep)
+      : await recordStep(parts, pool, step.value, waitInStep);
   if (!result.ok) return refuse(result.error.code, withMemberNames(parts, result.error.message));
   const stored = storeImportedRanges(parts, importedRanges.value);
   if (!stored.ok) return stored;
-  if (request.step === 'end') await awaitEndConfirmations(parts, pool, waitUntil);
+  if (request.step === 'end') await awaitEndConfirmations(parts, pool, waitInStep);
   // Scan the host again: the import has claimed the held addresses whose containers still run.
   if (request.step === 'imported') await hostOf(parts)?.watchers.kernel.check();
   const report = migrationReport(parts, pool);
@@ -135,17 +138,17 @@ async function migrate(
 async function awaitEndConfirmations(
   parts: Parts,
   pool: string,
-  waitUntil: WaitUntil,
+  waitInStep: WaitInStep,
 ): Promise<void> {
   const untilMs = performance.now() + propagationTimeoutMs;
   const isBehind = ({ member, isConfirmed }: MigratingMember): boolean =>
     !isConfirmed && parts.shell.state.peers.get(member)?.connected === true;
-  await waitUntil(
+  await waitInStep(
     () => performance.now() >= untilMs || !migrationReport(parts, pool)?.members.some(isBehind),
   );
   const scanDeadlineMs = performance.now() + finalScanMs;
   if (migrationFactsOf(parts, pool).members().length > 1)
-    await waitUntil(() => performance.now() >= scanDeadlineMs);
+    await waitInStep(() => performance.now() >= scanDeadlineMs);
 }
 
 function migrationFactsOf({ shell, env }: Parts, pool: string): MigrationFacts {
@@ -157,7 +160,7 @@ async function recordStep(
   parts: Parts,
   pool: string,
   step: FenceStep,
-  waitUntil: WaitUntil,
+  waitInStep: WaitInStep,
 ): Promise<Result<void>> {
   const nodeState = parts.shell.state;
   const isIdle = (): boolean =>
@@ -166,12 +169,12 @@ async function recordStep(
     !isFencePending(nodeState) &&
     hostOf(parts)?.poolFiles.isFencePublished() !== false;
   // Check in a loop, because another call may take a migration step just after the wait ends.
-  while (!isIdle()) if (!(await waitUntil(isIdle))) return refuseNotReady();
+  while (!isIdle()) if (!(await waitInStep(isIdle))) return refuseNotReady();
   const nextStatement = statementAfterStep(migrationFactsOf(parts, pool), step);
   if (!nextStatement.ok)
     return refuse(nextStatement.error.code, `${nextStatement.error.message} Nothing was changed.`);
   parts.shell.dispatch({ type: 'migration', pool, step });
-  return (await waitUntil(isIdle)) ? ok(undefined) : refuseNotReady();
+  return (await waitInStep(isIdle)) ? ok(undefined) : refuseNotReady();
 }
 
 function refuseNotReady(): Result<never> {
@@ -185,7 +188,7 @@ async function raiseFence(
   parts: Parts,
   request: MigrationStep,
   step: RangeStep,
-  waitUntil: WaitUntil,
+  waitInStep: WaitInStep,
 ): Promise<Result<void>> {
   const { pool } = request;
   const currentFacts = (): MigrationFacts => migrationFactsOf(parts, pool);
@@ -196,15 +199,17 @@ async function raiseFence(
     return refuse(stepCheck.error.code, `${stepCheck.error.message} Nothing was changed.`);
   const listUnreachable = (): readonly string[] =>
     unreachableForFence(parts, currentFacts(), step.range);
-  if (!(await waitUntil(() => listUnreachable().length === 0)))
+  if (!(await waitInStep(() => listUnreachable().length === 0)))
     return refuseUnconfirmed(pool, listUnreachable(), 'Nothing was changed.');
   const membersCheck = await checkMembersCanConfirm(parts, currentFacts(), step.range);
   const recordResult = membersCheck.ok
-    ? await recordStep(parts, pool, step, waitUntil)
+    ? await recordStep(parts, pool, step, waitInStep)
     : membersCheck;
   if (!recordResult.ok) return recordResult;
   const isFenceLifted = (): boolean => !coversAll(currentFacts().fence?.range ?? [], step.range);
-  await waitUntil(() => isFenceLifted() || unconfirmedMembers(currentFacts(), isUndo).length === 0);
+  await waitInStep(
+    () => isFenceLifted() || unconfirmedMembers(currentFacts(), isUndo).length === 0,
+  );
   if (isFenceLifted()) return refuseLiftedFence(currentFacts());
   const awaitedMembers = unconfirmedMembers(currentFacts(), isUndo);
   if (awaitedMembers.length > 0)

@@ -4,7 +4,6 @@
  * as unfinished again, so that `hedgerow migration end` refuses.
  */
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import { contains, type Prefix, prefixOf } from '@hedgerow/core/address';
 import { isFencePending } from '@hedgerow/core/internal/cluster';
 import { type FenceStep, stageOf, subtractPrefixes } from '@hedgerow/core/internal/fence';
@@ -13,6 +12,7 @@ import { scanAddresses } from '../containers/leaks/index.ts';
 import { addressLocation } from '../containers/locations.ts';
 import type { WatchedHost } from '../containers/watchers.ts';
 import { hostPrefix } from '../support/addresses.ts';
+import { waitUntil } from '../support/waitUntil.ts';
 
 type Dependencies = Pick<Host, 'pools' | 'runDirectory' | 'shell'>;
 
@@ -50,8 +50,7 @@ async function scanForOrphans(parts: Dependencies, pool: string): Promise<boolea
   // Keep checking that this node's import still counts as finished. The operator may undo or repeat the import, or end
   // the migration, during the pause.
   const isImported = (): boolean => oldAllocatorRange(parts, pool).length > 0;
-  const rescanAtMs = performance.now() + rescanDelayMs;
-  while (isImported() && performance.now() < rescanAtMs) await sleep(tickMs);
+  await waitUntil(() => !isImported(), { timeoutMs: rescanDelayMs, intervalMs: tickMs });
   const confirmedOrphans = await findOrphans(parts, pool, firstScanOrphans);
   if (confirmedOrphans.length === 0) return false;
   if (!isImported()) return true;
@@ -133,8 +132,10 @@ async function dispatchStep(
 }
 
 async function untilStored({ shell }: Dependencies): Promise<void> {
-  const untilMs = performance.now() + storeTimeoutMs;
-  while (isFencePending(shell.state) && performance.now() < untilMs) await sleep(20);
+  await waitUntil(() => !isFencePending(shell.state), {
+    timeoutMs: storeTimeoutMs,
+    intervalMs: 20,
+  });
 }
 
 /** Scans now. Returns what it could not inspect, and the pools whose old allocator may still run. */
