@@ -9,11 +9,12 @@ import {
   checkOptions,
   type OptionSchemas,
   optional,
-  required,
 } from '../support/options.ts';
 
 /** A comma or an equals sign would begin another setting. */
-const word = required.string.regex(/^[^,=]+$/, 'must be one value, without "," or "="');
+const word = z
+  .string('must be a string')
+  .regex(/^[^,=]+$/, 'must be one value, without "," or "="');
 const optionalWord = word.optional();
 const words = z.array(word, 'must be a list of strings').optional();
 

@@ -1,16 +1,18 @@
 /**
  * Checks the options of public functions once, on entry, so that a refusal names the bad option. A schema's message
- * follows the option's name, as in "must be a string".
+ * follows the option's name, as in "must be a string". This file uses `zod/mini`, because the allocator and the Docker
+ * driver load it.
  */
 import { issueText, ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import { quote } from '@hedgerow/core/address';
-import * as z from 'zod';
+import * as z from 'zod/mini';
+import { type $ZodType, safeParse, toDotPath } from 'zod/v4/core';
 
 type OptionRefusal = Refusal<'bad-option'>;
 
 /** A schema for each option of `T`. That of a required option must refuse undefined. */
 export type OptionSchemas<T> = {
-  readonly [K in keyof T]-?: undefined extends T[K] ? z.ZodType : z.ZodType<NonNullable<unknown>>;
+  readonly [K in keyof T]-?: undefined extends T[K] ? $ZodType : $ZodType<NonNullable<unknown>>;
 };
 
 const string = z.string('must be a string');
@@ -19,12 +21,12 @@ const object = z.custom<object>(isObject, 'must be an object');
 
 /** The common schemas. They are shared, because building one costs more than a check. */
 export const required: {
-  readonly string: z.ZodString;
-  readonly strings: z.ZodArray<z.ZodString>;
-  readonly number: z.ZodType<number>;
-  readonly list: z.ZodType<readonly unknown[]>;
-  readonly object: z.ZodType<object>;
-  readonly stringOrObject: z.ZodType<string | object>;
+  readonly string: $ZodType<string>;
+  readonly strings: $ZodType<string[]>;
+  readonly number: $ZodType<number>;
+  readonly list: $ZodType<readonly unknown[]>;
+  readonly object: $ZodType<object>;
+  readonly stringOrObject: $ZodType<string | object>;
 } = {
   string,
   strings: z.array(string, 'must be a list of strings'),
@@ -42,21 +44,21 @@ export const required: {
 
 /** Like `required`, for options that may be omitted. */
 export const optional: Readonly<
-  Record<keyof typeof required | 'boolean' | 'signal' | 'function' | 'value', z.ZodType>
+  Record<keyof typeof required | 'boolean' | 'signal' | 'function' | 'value', $ZodType>
 > = {
-  string: string.optional(),
-  strings: required.strings.optional(),
+  string: z.optional(string),
+  strings: z.optional(required.strings),
   // `z.number` would refuse `Infinity`, which is a valid time to wait.
-  number: required.number.optional(),
-  boolean: z.boolean('must be true or false').optional(),
-  list: required.list.optional(),
-  object: object.optional(),
-  stringOrObject: required.stringOrObject.optional(),
+  number: z.optional(required.number),
+  boolean: z.optional(z.boolean('must be true or false')),
+  list: z.optional(required.list),
+  object: z.optional(object),
+  stringOrObject: z.optional(required.stringOrObject),
   // Checked by shape, so that a signal of another realm passes.
-  signal: z
-    .custom((value) => isObject(value) && 'aborted' in value, 'must be an AbortSignal')
-    .optional(),
-  function: z.custom((value) => typeof value === 'function', 'must be a function').optional(),
+  signal: z.optional(
+    z.custom((value) => isObject(value) && 'aborted' in value, 'must be an AbortSignal'),
+  ),
+  function: z.optional(z.custom((value) => typeof value === 'function', 'must be a function')),
   value: z.unknown(),
 };
 
@@ -67,14 +69,14 @@ export function checkOptions<T extends object>(
 ): Result<T, OptionRefusal> {
   if (!isObject(options))
     return refuse('bad-option', `\`options\` must be an object, not ${quote(options)}`);
-  for (const [name, schema] of Object.entries<z.ZodType>(schemas)) {
-    const parsed = schema.safeParse(options[name as keyof T], {
+  for (const [name, schema] of Object.entries<$ZodType>(schemas)) {
+    const parsed = safeParse(schema, options[name as keyof T], {
       error: issueText,
       reportInput: true,
     });
     const issue = parsed.error?.issues[0];
     if (issue === undefined) continue;
-    const path = z.core.toDotPath([name, ...issue.path]);
+    const path = toDotPath([name, ...issue.path]);
     const { code, input, message } = issue;
     const found = code === 'too_big' && Array.isArray(input) ? input.length : quote(input);
     return refuse('bad-option', `\`${path}\` ${message}, not ${found}`);

@@ -32,6 +32,8 @@ export const logSchema: z.ZodType = z
   )
   .optional();
 
+const string = z.string('must be a string');
+
 /** Other members reject an announcement beyond the bounds of `zone`, `advertise` and `nodeAddresses`. */
 const optionSchemas: OptionSchemas<AgentOptions> = {
   stateDir: required.string,
@@ -41,20 +43,23 @@ const optionSchemas: OptionSchemas<AgentOptions> = {
   listen: optional.strings,
   advertise: z
     .array(
-      required.string.max(maxDialLength, `must have at most ${maxDialLength} characters`),
+      string.max(maxDialLength, `must have at most ${maxDialLength} characters`),
       'must be a list of strings',
     )
     .max(maxAnnounced, tooManyText)
     .optional(),
   peers: optional.strings,
   name: optional.string,
-  zone: required.string
+  zone: string
     .refine(
       isValidZone,
       'must be at most 63 printable ASCII characters without spaces, such as "eu-west"',
     )
     .optional(),
-  nodeAddresses: required.strings.max(maxAnnounced, tooManyText).optional(),
+  nodeAddresses: z
+    .array(string, 'must be a list of strings')
+    .max(maxAnnounced, tooManyText)
+    .optional(),
   ranges: optional.strings,
   routes: optional.string,
   tunnelPort: optional.number,
