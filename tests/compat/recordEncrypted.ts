@@ -34,7 +34,8 @@ export async function recordEncrypted(
     join(build.tree, 'packages/node-agent/dist/member/identity/keys/index.js')
   );
   const { tunnelKeyOf } = await import(
- join(build.tree, 'packages/node-agent/dist/network/tunnel/tunnelKey.js'));
+    join(build.tree, 'packages/node-agent/dist/network/tunnel/tunnelKey.js')
+  );
   const tunnelKeys: Record<string, string> = {};
   for (const node of [first, second]) {
     const { member, network } = await until('the peer has announced its key', async () => {

@@ -25,7 +25,12 @@ export class ContainerBlocks implements BlockUser {
   /** The latest effect on each block that no run directory has answered. */
   readonly #unanswered = new Map<string, BlockEffect>();
 
-  constructor(parts: Parts, host: () => WatchedHost | undefined, durable: DurableAddresses, mayGainHost: boolean) {
+  constructor(
+    parts: Parts,
+    host: () => WatchedHost | undefined,
+    durable: DurableAddresses,
+    mayGainHost: boolean,
+  ) {
     this.durable = durable;
     this.#parts = parts;
     this.#host = host;

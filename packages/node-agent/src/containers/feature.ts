@@ -10,12 +10,19 @@ import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Agent } from '../contract/agent.ts';
 import type { Status } from '../contract/status.ts';
 import { nameMethods } from '../ipam/methods.ts';
-import type { Announcing, Feature, FeatureTasks, RoutesReply, StartInput } from '../member/feature.ts';
+import type {
+  Announcing,
+  Feature,
+  FeatureTasks,
+  RoutesReply,
+  StartInput,
+} from '../member/feature.ts';
 import { findFeature } from '../member/feature.ts';
 import { createMethodContext } from '../member/operations/guard.ts';
 import { loadNamedRanges } from '../member/runtime/namedRanges.ts';
 import type { Parts } from '../member/runtime/parts.ts';
 import type { FeatureSpec } from '../member/startMember.ts';
+import { lostStateWarnings } from '../member/status/warnings.ts';
 import type { MemberKind } from '../member/transport/index.ts';
 import { KindWatcher } from '../ranges/kindWatcher.ts';
 import { checkJoinerKind, checkPoolFitsKinds } from '../ranges/mixedKinds.ts';
@@ -34,16 +41,15 @@ import { containerMethods } from './methods.ts';
 import { stopAddTimings } from './rundir/addTimings.ts';
 import { serveLaterPools } from './serveLaterPools.ts';
 import { blockedPoolsField } from './status/blockedPools.ts';
-import { sampledContainers } from './status/health.ts';
-import { readinessOf } from './status/readiness.ts';
-import { releaseFormerMemberPins } from './tasks/formerPins.ts';
-import { lostStateWarnings } from '../member/status/warnings.ts';
 import { foreignConflictAlarms } from './status/duplicates.ts';
+import { sampledContainers } from './status/health.ts';
 import { ignoredRangeWarnings } from './status/hostRanges.ts';
+import { readinessOf } from './status/readiness.ts';
 import { waitingForRunDirectory, waitingOfHost, withLocalFacts } from './status/waiting.ts';
 import { warningsOfHost } from './status/warnings.ts';
 import { loadStickyNames } from './storedNames.ts';
 import { countWhileDraining, type DrainCounter } from './tasks/countWhileDraining.ts';
+import { releaseFormerMemberPins } from './tasks/formerPins.ts';
 import { watchPeers } from './tasks/watchPeers.ts';
 import type { WatchedHost } from './watchers.ts';
 
@@ -81,7 +87,9 @@ export class Containers implements Feature {
   readonly #parts: Parts;
   readonly #kinds: KindWatcher;
   readonly #hostListeners: ((host: WatchedHost) => Promise<void>)[] = [];
-  readonly #drainCounter: DrainCounter = countWhileDraining(() => this.host?.runDirectory.countUsage());
+  readonly #drainCounter: DrainCounter = countWhileDraining(() =>
+    this.host?.runDirectory.countUsage(),
+  );
   readonly #durableTask: DurableTask;
 
   constructor(parts: Parts, isBesideAgent: boolean) {

@@ -15,4 +15,3 @@ export function loadStickyNames(notes: Notes): readonly NameBinding[] {
     return [];
   }
 }
-

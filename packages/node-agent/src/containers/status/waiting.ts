@@ -48,4 +48,3 @@ export function withLocalFacts(parts: Host, entry: Waiting): Waiting {
   const args = entry.args as WaitingArguments['space']['owners-unreachable'];
   return waiting(code, cause, { ...args, removal: removalAdvice(parts, args.members) });
 }
-

@@ -11,12 +11,9 @@ export function warningsOfHost(host: Host): readonly Condition[] {
 }
 
 /** Warns if no pool serves this node, which usually means that its zone is missing or misspelled. */
-function noPoolForZoneWarnings(
-  parts: Host,
-): readonly Condition[] {
+function noPoolForZoneWarnings(parts: Host): readonly Condition[] {
   const pools = parts.pools.map((pool) => ({ name: pool.name, ...outsideZoneField(parts, pool) }));
   if (pools.length === 0 || pools.some(({ outsideZone }) => outsideZone === undefined)) return [];
   const zone = parts.options.zone ?? '';
   return [warning('no-pool', 'zone', { zone, detail: outsideZoneText(pools) })];
 }
-

@@ -13,11 +13,11 @@ import {
 } from '@hedgerow/core/internal/claims';
 import { bindingsOf, isClusterSticky, nameListsOf } from '@hedgerow/core/internal/cluster';
 import type { Task } from '../../member/runtime/tasks.ts';
-import { stickyNamesNote } from '../storedNames.ts';
 import { oncePerTurn } from '../../support/turns.ts';
 import type { Host } from '../host.ts';
 import { runLocation } from '../locations.ts';
 import { nodeFiles, watchReleases } from '../rundir/index.ts';
+import { stickyNamesNote } from '../storedNames.ts';
 import { UnmovableVmSearches } from './unmovableVms.ts';
 
 /** The least time between writes of the table of sticky names. Peers resend what a crash loses. Milliseconds. */

@@ -32,7 +32,10 @@ export function statusMethods({
     map: (pool) => {
       const { view, members } = env.replica;
       const ranges = publishedRanges(env.replica);
-      return mapReport({ network, member, pools: parts.blocks.pools(), members, view, ranges }, pool);
+      return mapReport(
+        { network, member, pools: parts.blocks.pools(), members, view, ranges },
+        pool,
+      );
     },
     journal: (after = 0) => journal.entriesAfter(after),
     counts: () => countsOf(parts),

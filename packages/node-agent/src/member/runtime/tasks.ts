@@ -3,8 +3,8 @@
 import type { Alarm, CloneRecord, Effect } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { Condition } from '@hedgerow/core/internal/diagnostics';
-import type { PeerStatus } from '../../contract/status.ts';
 import type { DuplicateReport } from '../../contract/clusterView.ts';
+import type { PeerStatus } from '../../contract/status.ts';
 import type { RosterMember } from '../../contract/tokens.ts';
 import type { TokenContacts } from './latestToken.ts';
 

@@ -7,9 +7,9 @@ import * as z from 'zod';
 import type { MachineIds } from '../../contract/agent.ts';
 import type { StartInput } from '../feature.ts';
 import { readMachineIds } from '../machine/machine.ts';
+import { recordCheckFailure } from '../runtime/failedChecks.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { machinePools } from '../runtime/poolKinds.ts';
-import { recordCheckFailure } from '../runtime/failedChecks.ts';
 import { loadClones, repeatedRecoveryFlags, type Store } from '../store/index.ts';
 
 /**

@@ -8,10 +8,7 @@ import { isDiskFull } from '../store/index.ts';
 import { slowWarnings } from './slowness.ts';
 import { membershipWarnings, unconfirmedPeerWarnings } from './warnings.ts';
 
-type Dependencies = Pick<
-  Parts,
-  'env' | 'features' | 'audience' | 'options' | 'shell' | 'tasks'
->;
+type Dependencies = Pick<Parts, 'env' | 'features' | 'audience' | 'options' | 'shell' | 'tasks'>;
 
 /**
  * Builds the warnings and advice of the status. Those about membership are included only if `isFullStatus` is true, because

@@ -1,12 +1,12 @@
 import { adviceFor, alarm, waiting } from '@hedgerow/core/internal/diagnostics';
 import { firstEstate } from '@hedgerow/core/internal/estate';
 import { describe, expect, it } from 'vitest';
+import { alarmsForNames } from '../../ipam/names/status.ts';
 import { waitingForRoute } from '../../network/agent/hostNetwork.ts';
 import { version } from '../../support/version.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { decodeSummary, encodeOwnSummary } from './nodeSummary.ts';
 import { statusOf, withMemberNames } from './reports.ts';
-import { alarmsForNames } from '../../ipam/names/status.ts';
 import { ballot, node } from './testParts.ts';
 
 describe('the status of a node', () => {
@@ -179,4 +179,3 @@ it('a command with --now has the id of a member whose name another has taken', (
     'cedar: `hedgerow forget Kb --now`',
   );
 });
-

@@ -70,8 +70,8 @@ function collectAlarms(
     ...parts.features.flatMap((feature) => feature.alarms?.() ?? []),
     ...parts.tasks.duplicates.alarms(),
   ]
-.sort((a, b) => Number(b.code === 'duplicate') - Number(a.code === 'duplicate'))
-.map(({ member, countsLive, ...each }) => withAdvice(parts, 'alarm', each));
+    .sort((a, b) => Number(b.code === 'duplicate') - Number(a.code === 'duplicate'))
+    .map(({ member, countsLive, ...each }) => withAdvice(parts, 'alarm', each));
 }
 
 /** What `hedgerow status` shows. If `onlyPeers` is given, it lists only those peers. */
@@ -109,7 +109,11 @@ export function statusOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>
     guardians: guardianStatus(parts),
     peers: peersOf(parts, onlyPeers),
     waiting: summarizeSimilar(emptyIfClone(node, waitingEntries)).map((each) =>
-      withAdvice(parts, 'waiting', parts.features.reduce((entry, feature) => feature.extendWaiting?.(entry) ?? entry, each)),
+      withAdvice(
+        parts,
+        'waiting',
+        parts.features.reduce((entry, feature) => feature.extendWaiting?.(entry) ?? entry, each),
+      ),
     ),
     alarms: collectAlarms(parts, dials),
     ...noticeFields(parts, onlyPeers === undefined, waitingEntries),

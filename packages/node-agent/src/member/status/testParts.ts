@@ -3,9 +3,9 @@ import { createNode } from '@hedgerow/core/internal/cluster';
 import { firstEstate } from '@hedgerow/core/internal/estate';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Versioned } from '@hedgerow/core/internal/register';
+import { operatorAudience } from '../audience.ts';
 import { noBlockUser } from '../feature.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { operatorAudience } from '../audience.ts';
 
 const pools: readonly Pool[] = [
   { name: 'default', prefix: '10.0.0.0/16', blockLength: 26, subnet: 'pool' },

@@ -112,11 +112,7 @@ export function announceAddresses(
  * True for an announcement that skips the rate limit. Other members could allocate a new host address inside a pool until
  * they learn of it, and would route by an outdated list of ranges.
  */
-function isUrgent(
-  parts: Dependencies,
-  body: AnnouncementBody,
-  inPools: readonly Cidr[],
-): boolean {
+function isUrgent(parts: Dependencies, body: AnnouncementBody, inPools: readonly Cidr[]): boolean {
   if (body.inPools?.some((prefix) => !inPools.includes(prefix))) return true;
   const pools = machinePools(parts);
   return announcedRanges(pools, body).length < announcedRanges(pools, { inPools }).length;

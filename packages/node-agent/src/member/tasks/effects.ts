@@ -207,7 +207,10 @@ function onEvent(parts: Dependencies, tasks: TaskDependencies, event: ClusterEve
     case 'forgotten':
       return onForgotten(parts, event);
     case 'draining':
-      return parts.log.info({}, event.isDraining ? 'this host drains' : 'this host no longer drains');
+      return parts.log.info(
+        {},
+        event.isDraining ? 'this host drains' : 'this host no longer drains',
+      );
     case 'left':
       return onLeft(parts);
     default:

@@ -85,7 +85,10 @@ export function watchUnreachable(parts: DepartureDeps): Tasks['forgetting'] {
     forgetInMs: (peer) =>
       lastMs === undefined || isNodeInactive(parts) || !isOperator(parts) || lastPause !== undefined
         ? undefined
-        : forgetInMs(taskState.watch, peer, { forgetAfterMs, elapsedMs: performance.now() - lastMs }),
+        : forgetInMs(taskState.watch, peer, {
+            forgetAfterMs,
+            elapsedMs: performance.now() - lastMs,
+          }),
     start() {
       if (!isOperator(parts)) parts.log.info({}, withMemberNames(parts, notOperatorMessage));
       parts.events.on('forgotten', onEnd);
