@@ -68,10 +68,8 @@ function node(
       orderLeave: async (member: string) => toldOut.push(member),
       disconnect: async (member: string) => cutOff.push(member),
     },
-    pools: [{ name: 'default' }],
     features: [],
-    durable: { load: () => ({ ok: true }) },
-    blocks: {},
+    blocks: { pools: () => [{ name: 'default' }] },
   } as unknown as Parts;
   return { parts, told, peers, cutOff, toldOut, notes };
 }
