@@ -85,13 +85,7 @@ export async function openParts(
     if (stateCheck?.ok === false) return stateCheck;
   }
   const loadRanges = specs.find((spec) => spec.namedRanges)?.namedRanges;
-  const node = openNode(
-    options,
-    state,
-    setup.audience ?? operatorAudience(),
-    loadRanges,
-    setup.kind,
-  );
+  const node = openNode(options, state, setup.audience ?? operatorAudience(), loadRanges);
   if (!node.ok) return node;
   const parts = await assembleParts(node.value, setup.polls, memberTasks);
   if (!parts.ok) return parts;

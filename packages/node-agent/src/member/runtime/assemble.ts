@@ -67,7 +67,6 @@ export function openNode(
   state: OpenedState,
   audience: Audience,
   loadRanges: LoadNamedRanges | undefined,
-  library: StoredNode['library'],
 ): Result<StoredNode> {
   const { store, key } = state;
   const [log, name] = [options.log ?? silentLog, nodeName(options.name || importedName(state))];
@@ -110,7 +109,6 @@ export function openNode(
     votes: voteCache,
     isCopied: confirmationNeeded.value,
     audience,
-    library,
   });
 }
 

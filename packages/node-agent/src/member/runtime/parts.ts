@@ -4,7 +4,6 @@ import type { EventEmitter } from 'node:events';
 import type { Result } from '@hedgerow/core';
 import type { ClusterEvent, Env, Waiting } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
-import type { LibraryKind } from '@hedgerow/core/internal/diagnostics';
 import type { Genesis } from '@hedgerow/core/internal/membership';
 import type { Versioned } from '@hedgerow/core/internal/register';
 import type { AgentEvents, AgentOptions } from '../../contract/agent.ts';
@@ -42,15 +41,12 @@ export interface StoredNode {
   readonly compact: StoredSet['compact'];
   readonly votes: VerifiedVoteCache;
   readonly audience: Audience;
-  /** The kind that the library opened. Undefined if an operator or `createAgent` started this agent. */
-  readonly library: LibraryKind | undefined;
 }
 
 /** What an entry point passes to `startMember`, beside the user's options and the features. */
 export interface StartOptions extends PortSharing {
   /** Default: an operator. */
   readonly audience?: Audience | undefined;
-  readonly kind?: LibraryKind;
   /** Refuses a state directory before anything in it changes. */
   readonly checkState?: (state: OpenedState) => Result<void>;
 }
