@@ -5,9 +5,11 @@ const source = 'packages/node-agent/src';
 /** What a replica or a peer loads. */
 const entries = ['openIpam.ts', 'openRanges.ts'].map((file) => `${source}/entries/${file}`);
 /** The ways to the code of a host, which only an `import()` may take. */
-const hostEntries = ['containers/createHost.ts', 'migration/watchMigrations.ts'].map(
-  (file) => `${source}/${file}`,
-);
+const hostEntries = [
+  'containers/createHost.ts',
+  'migration/orphans.ts',
+  'migration/watchMigrations.ts',
+].map((file) => `${source}/${file}`);
 
 /** The folders below `source` whose code inspects or changes the machine. */
 const hostFolders = [

@@ -1,10 +1,14 @@
-/** The tasks that inspect or change the machine. Only a host loads this file. */
+/** Builds a host: its findings, its run directory, and the tasks that inspect the machine. Only a host loads this file. */
 
-import type { Result } from '@hedgerow/core';
+import { ok, type Result } from '@hedgerow/core';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import type { FeatureTasks } from '../member/feature.ts';
 import type { Parts } from '../member/runtime/parts.ts';
-import { assembleHost } from './assembleHost.ts';
+import { rangePools } from '../member/runtime/poolKinds.ts';
+import { openFindings } from './findings.ts';
 import { hostAllocations } from './localAllocations.ts';
+import { openRunDirectory } from './openRunDirectory.ts';
+import { createPoolFiles, publicationsOf } from './poolFiles.ts';
 import type { DurableAddresses } from './rundir/durable.ts';
 import { logAllocations } from './tasks/logAllocations.ts';
 import { createOwnerHints } from './tasks/ownerHints.ts';
@@ -18,14 +22,43 @@ import { watchLan } from './tasks/watchLan.ts';
 import type { WatchedHost, Watchers } from './watchers.ts';
 
 /** Makes a host of a member. */
-export function createHost(
-  member: Parts,
+export async function createHost(
+  base: Parts,
   bootId: string,
   durable: DurableAddresses,
 ): Promise<Result<WatchedHost>> {
-  return assembleHost(member, bootId, durable, createWatchers);
+  const { state, log } = base;
+  const pools = (): readonly Pool[] => rangePools(base);
+  // Inspect the host before plugins can allocate, or a pool on the LAN could allocate this host's own address.
+  const findings = await openFindings(state, log, bootId);
+  const files = publicationsOf({ ...base, pools: pools(), findings }).map(({ file }) => file);
+  const runDirectory = openRunDirectory({ ...base, durable }, bootId, files, (reuse) =>
+    watchers.kernel.check(reuse),
+  );
+  if (!runDirectory.ok) return runDirectory;
+  const parts: WatchedHost = {
+    ...base,
+    get blocks() {
+      return base.blocks;
+    },
+    bootId,
+    runDirectory: runDirectory.value,
+    durable,
+    findings,
+    poolFiles: createPoolFiles(() => parts),
+    probeExempt: new Map(),
+    get pools() {
+      return pools();
+    },
+    get watchers() {
+      return watchers;
+    },
+  };
+  const watchers = createWatchers(parts);
+  return ok(parts);
 }
 
+/** No watcher may read `parts.watchers` while it is created. */
 function createWatchers(parts: WatchedHost): Watchers {
   const { announcer, statusPublisher } = parts.tasks;
   const kernel = watchKernel(parts, () => announcer.check());

@@ -1,66 +1,21 @@
-/** Adds the parts of a host: its findings, the run directory and the pool files. */
+/** Connects the run directory to the reducer. */
 
-import { ok, type Result } from '@hedgerow/core';
+import type { Result } from '@hedgerow/core';
 import { defaultRunDir } from '@hedgerow/core/internal/claims';
 import type { Input } from '@hedgerow/core/internal/cluster';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Log } from '../contract/log.ts';
 import { effectiveCooldownMs } from '../member/addresses/cooldown.ts';
 import type { Parts } from '../member/runtime/parts.ts';
-import { rangePools } from '../member/runtime/poolKinds.ts';
 import type { Shell } from '../member/runtime/shell.ts';
 import { reportBug } from '../support/bugs.ts';
-import { openFindings } from './findings.ts';
-import { createPoolFiles, publicationsOf } from './poolFiles.ts';
-import {
-  createRunDirectory,
-  type DurableAddresses,
-  nodeFiles,
-  type RunDirectory,
-} from './rundir/index.ts';
+import { createRunDirectory, nodeFiles, type RunDirectory } from './rundir/index.ts';
 import type { WatchedHost, Watchers } from './watchers.ts';
 
 type HostScanner = Watchers['kernel']['check'];
 
-/** Builds a host. `createWatchers` must not read `host.watchers`. */
-export async function assembleHost(
-  base: Parts,
-  bootId: string,
-  durable: DurableAddresses,
-  createWatchers: (host: WatchedHost) => Watchers,
-): Promise<Result<WatchedHost>> {
-  const { state, log } = base;
-  const pools = (): readonly Pool[] => rangePools(base);
-  // Inspect the host before plugins can allocate, or a pool on the LAN could allocate this host's own address.
-  const findings = await openFindings(state, log, bootId);
-  const files = publicationsOf({ ...base, pools: pools(), findings }).map(({ file }) => file);
-  const runDirectory = openRunDirectory({ ...base, durable }, bootId, files, (reuse) =>
-    watchers.kernel.check(reuse),
-  );
-  if (!runDirectory.ok) return runDirectory;
-  const parts: WatchedHost = {
-    ...base,
-    get blocks() {
-      return base.blocks;
-    },
-    bootId,
-    runDirectory: runDirectory.value,
-    durable,
-    findings,
-    poolFiles: createPoolFiles(() => parts),
-    probeExempt: new Map(),
-    get pools() {
-      return pools();
-    },
-    get watchers() {
-      return watchers;
-    },
-  };
-  const watchers = createWatchers(parts);
-  return ok(parts);
-}
-
-function openRunDirectory(
+/** Code: `run-directory`. */
+export function openRunDirectory(
   { options, log, name, state, shell, durable }: Parts & Pick<WatchedHost, 'durable'>,
   bootId: string,
   pools: readonly Pool[],
