@@ -23,6 +23,8 @@ const hostFolders = [
 ];
 
 function isHostCode(path: string): boolean {
+  // The local API of any member lists these routes, which only call the agent's methods.
+  if (path === `${source}/dns/routes.ts`) return false;
   return (
     hostEntries.includes(path) ||
     hostFolders.some((folder) => path.startsWith(`${source}/${folder}/`))
