@@ -5,6 +5,7 @@ import { signRevocation } from '@hedgerow/core/internal/entries';
 import { firstEstate } from '@hedgerow/core/internal/estate';
 import { describe, expect, it, vi } from 'vitest';
 import { silentLog } from '../../contract/log.ts';
+import { noBlockUser } from '../feature.ts';
 import { updateTransportPeers } from '../runtime/network.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { startReducer } from '../tasks/effects.ts';
@@ -69,7 +70,7 @@ function node(
       disconnect: async (member: string) => cutOff.push(member),
     },
     features: [],
-    blocks: { pools: () => [{ name: 'default' }] },
+    blocks: { ...noBlockUser, pools: () => [{ name: 'default' }] },
   } as unknown as Parts;
   return { parts, told, peers, cutOff, toldOut, notes };
 }
