@@ -26,13 +26,12 @@ export {
   applyState,
   clearKernel,
   differencesFrom,
-  type FailuresByPart,
   type KernelDifference,
   type KernelPartName,
   type Outcome,
   repairedParts,
 } from './reconcile.ts';
-export { filterRoutable, routeProblems } from './routes/desired.ts';
+export { routeProblems } from './routes/desired.ts';
 export { createNextHopTracker } from './routes/nextHop.ts';
 export { isInFirstMigration } from './routes/takeover.ts';
 export type { KernelInputs, KernelState } from './state.ts';
