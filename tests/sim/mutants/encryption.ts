@@ -1,7 +1,7 @@
 // Mutants of the announcement of tunnel keys, which needs feature level 6.
 import { type Mutant, mutant, type UnitTest } from './types.ts';
 
-const offerFile = '../../node-agent/src/member/tasks/optionalLevels.ts';
+const offerFile = '../../node-agent/src/network/agent/announcing.ts';
 const test: UnitTest = [
   '../../node-agent/src/network/agent/announcing.test.ts',
   'announces its tunnel key only once all members can read it',
@@ -12,15 +12,15 @@ export const encryption: readonly Mutant[] = [
     'tunnelKeyEarly',
     'a node announces its tunnel key while a member cannot read it',
     offerFile,
-    'tunnelKey && allSupport(parts, encryptionLevel)',
-    'tunnelKey',
+    'tunnel.key && allSupport(encryptionLevel)',
+    'tunnel.key',
   ),
   mutant(
     'tunnelLevelUnused',
     'a node gives up its way back to 0.4.0 although no member encrypts',
     offerFile,
-    'host?.tunnel?.key !== undefined',
-    'true',
+    'tunnel.key === undefined',
+    'false',
   ),
   mutant(
     'tunnelKeyNeedsNoLevel',

@@ -18,9 +18,10 @@ it('a node announces its tunnel key only once all members can read it, and keeps
   const encrypting = new Set<SimNode>();
   const marked = new Set<string>();
   const announce = (node: SimNode): void => {
+    const tunnel = { key: encrypting.has(node) ? key : undefined } as Tunnel;
     const { level, ...offered } = prepareLevelAnnouncement({
       env: { replica: node.replica },
-      features: encrypting.has(node) ? [{ announcing: tunnelAnnouncing({ key } as Tunnel) }] : [],
+      features: [{ announcing: tunnelAnnouncing(tunnel) }],
       shell: { state: node.state },
       state: { store: { markLevel: () => ok(marked.add(node.name)) } },
     } as unknown as Parts);
