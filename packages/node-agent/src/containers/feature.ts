@@ -9,7 +9,6 @@ import type { Condition } from '@hedgerow/core/internal/diagnostics';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Agent } from '../contract/agent.ts';
 import type { Status } from '../contract/status.ts';
-import { nameMethods } from '../ipam/methods.ts';
 import type {
   Announcing,
   Feature,
@@ -32,10 +31,7 @@ import { detach } from '../support/bugs.ts';
 import { hostAnnouncing } from './announcing.ts';
 import { ContainerBlocks } from './blocks.ts';
 import { chooseBootId } from './bootId.ts';
-import { withPoolChoice } from './durable/choice.ts';
-import { durableMethods } from './durable/methods.ts';
-import { openDurableAddresses } from './durable/open.ts';
-import { createDurableTask, type DurableTask } from './durable/task.ts';
+import { type Durable, openDurable } from './durable/feature.ts';
 import { runLocation } from './locations.ts';
 import { containerMethods } from './methods.ts';
 import { stopAddTimings } from './rundir/addTimings.ts';
@@ -90,41 +86,28 @@ export class Containers implements Feature {
   readonly #drainCounter: DrainCounter = countWhileDraining(() =>
     this.host?.runDirectory.countUsage(),
   );
-  readonly #durableTask: DurableTask;
+  readonly #durable: Durable;
 
   constructor(parts: Parts, isBesideAgent: boolean) {
     this.isBesideAgent = isBesideAgent;
     this.#wantsHost = !isBesideAgent || parts.options.runDir !== undefined;
     this.#parts = parts;
     this.#kinds = new KindWatcher(parts);
-    const durable = openDurableAddresses(
+    this.#durable = openDurable(parts, () => this.host);
+    this.blocks = new ContainerBlocks(
       parts,
       () => this.host,
-      () => this.#durableTask.check(),
+      this.#durable.addresses,
+      this.#wantsHost,
     );
-    this.#durableTask = createDurableTask(durable);
-    this.blocks = new ContainerBlocks(parts, () => this.host, durable, this.#wantsHost);
   }
 
   /** Adds the methods for containers, and extends those for durable names to the pools of containers. */
   methods(stopSignal: AbortSignal, earlier: Agent): Partial<Agent> {
     const context = createMethodContext(this.#parts, stopSignal);
-    const currentHost = () => this.host;
-    const { departures, env, options, shell } = this.#parts;
-    const node = {
-      ...{ departures, env, options, shell },
-      durable: this.blocks.durable,
-      get host() {
-        return currentHost();
-      },
-      get pools() {
-        return currentHost()?.pools ?? [];
-      },
-    };
-    const perNode = withPoolChoice(node, durableMethods(node, this.#durableTask, stopSignal));
     return {
-      ...containerMethods(context, currentHost),
-      ...nameMethods(context, earlier, perNode),
+      ...containerMethods(context, () => this.host),
+      ...this.#durable.methods(stopSignal, earlier),
       status: () =>
         stopSignal.aborted ? earlier.status() : this.#statusForCaller(earlier.status()),
     };
@@ -186,7 +169,7 @@ export class Containers implements Feature {
       ...tasks,
       afterReducer: [
         ...afterReducer,
-        this.#durableTask,
+        this.#durable.task,
         this.#drainCounter,
         releaseFormerMemberPins(parts),
         watchPeers(this.#kinds),
@@ -265,7 +248,7 @@ export class Containers implements Feature {
   }
 
   onIdle(): void {
-    this.#durableTask.check();
+    this.#durable.task.check();
     this.host?.watchers.hints.check();
   }
 }

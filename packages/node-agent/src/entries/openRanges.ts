@@ -33,7 +33,8 @@ function peerRole(value: string | undefined): LibraryRole {
       const { ranges } = await import('../ranges/feature.ts');
       const { migration } = await import('../migration/feature.ts');
       const { runDirMarker } = await import('../containers/runDirMarker.ts');
-      return [ipam(), ranges(value), migration(), runDirMarker()];
+      const { inheritedAddresses } = await import('../containers/durable/feature.ts');
+      return [ipam(), ranges(value), inheritedAddresses(), migration(), runDirMarker()];
     },
     serve: (agent, options) => withServers(agent, options, { isPeer: true }),
   };

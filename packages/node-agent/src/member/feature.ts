@@ -31,7 +31,7 @@ import type { Vote } from './vote.ts';
 
 /** Something that runs on a member. */
 export interface Feature {
-  /** Only one feature of a member has this. */
+  /** Replaces the user of the member's blocks. */
   readonly blocks?: BlockUser;
   /** The member's vote in this feature's consensus. Only one feature has this. */
   readonly vote?: Vote;
