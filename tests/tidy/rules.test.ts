@@ -164,6 +164,7 @@ const examples: Readonly<Record<keyof typeof rules, Examples>> = {
     ],
     good: [
       inMember("send({ kind }); if (endpoint.host === host || kind === 'grant') stop();"),
+      inMember("if ((await queryKind(parts, other))?.kind === 'peer') stop();"),
       inAgent("if (kind === 'peer') stop();", 'ranges/a.ts'),
     ],
   },

@@ -142,10 +142,17 @@ export const memberKinds: Rule = {
       .filter(({ path }) => agentPath(path).startsWith('member/'))
       .flatMap((file) =>
         nodes(file)
-          .filter(({ node }) => testsKind(node))
+          .filter(({ node }) => testsKind(node) && !isAboutOtherMember(file, node))
           .map(({ node }) => problem(file, node.start, 'let a feature decide this, in a hook')),
       ),
 };
+
+/** `queryKind` returns the kind of another member, which every member must be able to tell. */
+function isAboutOtherMember(file: ProjectFile, node: Node): boolean {
+  return (
+    node.type === 'BinaryExpression' && file.text.slice(node.start, node.end).includes('queryKind(')
+  );
+}
 
 /** True for `parts.host` and the like, for a name such as `isHost`, and for a comparison with the name of a kind. */
 function testsKind(node: Node): boolean {

@@ -13,14 +13,14 @@ import { isClusterSticky, shownHoldings } from '@hedgerow/core/internal/cluster'
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { PoolCounts } from '../contract/addresses.ts';
 import { effectiveCooldownMs } from '../member/addresses/cooldown.ts';
-import { unavailableOnNode } from '../member/addresses/localPools.ts';
 import type { LocalTotals } from '../member/addresses/localTotals.ts';
+import { unavailableOnNode } from '../member/status/localPools.ts';
 import {
   categoryOf,
   causesAt,
   mergedPrefixes,
   type UnavailablePrefix,
-} from '../member/addresses/unavailable.ts';
+} from '../member/status/unavailable.ts';
 import type { Steps } from '../support/turns.ts';
 import { stickyRemainingMs } from './addressViews.ts';
 import type { Host } from './host.ts';

@@ -9,7 +9,7 @@ import type { Condition } from '@hedgerow/core/internal/diagnostics';
 import * as z from 'zod';
 import type { Log } from '../contract/log.ts';
 import type { ForeignStatus } from '../contract/status.ts';
-import { isInMigration } from '../member/addresses/unavailable.ts';
+import { isInMigration } from '../member/status/unavailable.ts';
 import type { OpenedState } from '../member/store/index.ts';
 import { formatMachines, type Machine, parseMachines } from './lan/index.ts';
 import type { LocalNetwork } from './networks/localNetwork.ts';

@@ -12,16 +12,16 @@ import type {
   ReleaseReport,
 } from '../contract/addresses.ts';
 import type { Agent } from '../contract/agent.ts';
+import { addressOptionSchemas } from '../contract/requestSchemas.ts';
 import type { ForeignStatus } from '../contract/status.ts';
 import { findOwner, locateAddress } from '../member/addresses/addressViews.ts';
-import type { AddressReportMethods } from '../member/addresses/methods.ts';
-import { effectiveHeldAddresses } from '../member/addresses/unavailable.ts';
 import { isExcluded } from '../member/machine/poolAddresses.ts';
+import type { AddressReportMethods } from '../member/operations/addressReports.ts';
 import { type MethodContext, parseFlags, refuseStopped } from '../member/operations/guard.ts';
 import type { Parts } from '../member/runtime/parts.ts';
+import { effectiveHeldAddresses } from '../member/status/unavailable.ts';
 import { detach } from '../support/bugs.ts';
 import { checkStrictOptions, type OptionSchemas, optional, required } from '../support/options.ts';
-import { addressOptionSchemas } from '../support/requestSchemas.ts';
 import { allocate as allocateOn } from './allocator/allocate.ts';
 import { release as releaseOn } from './allocator/allocations.ts';
 import { type AllocatorContext, nodeHost } from './allocator/context.ts';

@@ -15,13 +15,13 @@ import { poolInZone } from '@hedgerow/core/internal/claims';
 import { type FencedPool, fitIntoPoolFile, withFence } from '@hedgerow/core/internal/fence';
 import { type Pool, withNamedRanges } from '@hedgerow/core/internal/pool';
 import { isRangeGateway } from '@hedgerow/core/internal/ranges';
+import { isAllocatable } from '../member/machine/poolAddresses.ts';
 import {
   type PoolSources,
   unavailableOnNode,
   withExclusions,
-} from '../member/addresses/localPools.ts';
-import { prefixesWithCause, type UnavailablePrefix } from '../member/addresses/unavailable.ts';
-import { isAllocatable } from '../member/machine/poolAddresses.ts';
+} from '../member/status/localPools.ts';
+import { prefixesWithCause, type UnavailablePrefix } from '../member/status/unavailable.ts';
 import { hostPrefix } from '../support/addresses.ts';
 import type { Host, PoolFiles } from './host.ts';
 import type { LocalNetwork } from './networks/localNetwork.ts';

@@ -1,6 +1,5 @@
 /** The tasks of every kind of agent, and the order in which all tasks start and stop. */
 
-import { watchDuplicates } from './addresses/watchDuplicates.ts';
 import type { Parts } from './runtime/parts.ts';
 import type { Task, Tasks } from './runtime/tasks.ts';
 import { announceAddresses } from './tasks/announcing.ts';
@@ -11,6 +10,7 @@ import { watchIsolation, watchUnreachable } from './tasks/forgetAfter.ts';
 import { answerRequests, resendKeys } from './tasks/peerMessages.ts';
 import { reserveDiskSpace } from './tasks/reserveDiskSpace.ts';
 import { createStatusPublisher } from './tasks/statusPublisher.ts';
+import { watchDuplicates } from './tasks/watchDuplicates.ts';
 import { watchSlowness } from './tasks/watchSlowness.ts';
 
 /** Creates the tasks that other code reads or calls. */

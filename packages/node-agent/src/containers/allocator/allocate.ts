@@ -38,9 +38,10 @@ import {
   whyNoSpace,
   zoneAdvice,
 } from '@hedgerow/core/internal/claims';
+import { allocationOf } from '../../contract/allocationOf.ts';
 import type { Allocation, AllocationRefusal, AllocationRequest } from '../../contract/allocator.ts';
 import { checkFallbackPools, readPoolsWithFallbacks } from '../../contract/poolChains.ts';
-import { allocationOf } from '../../support/allocationOf.ts';
+import { addressOptionSchemas } from '../../contract/requestSchemas.ts';
 import { nameToLabel } from '../../support/holderNames.ts';
 import {
   checkStrictOptions,
@@ -48,7 +49,6 @@ import {
   optional,
   required,
 } from '../../support/options.ts';
-import { addressOptionSchemas } from '../../support/requestSchemas.ts';
 import { isSocketListening } from '../../support/sockets.ts';
 import {
   type AllocatorContext,

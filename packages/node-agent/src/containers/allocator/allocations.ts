@@ -36,6 +36,7 @@ import {
   whyNotGiven,
   zoneAdvice,
 } from '@hedgerow/core/internal/claims';
+import { allocationOf } from '../../contract/allocationOf.ts';
 import type {
   AllocationRefusal,
   Allocator,
@@ -44,7 +45,6 @@ import type {
   Holder,
   OpenPoolInfo,
 } from '../../contract/allocator.ts';
-import { allocationOf } from '../../support/allocationOf.ts';
 import { checkOptions, checkStrictOptions, optional, required } from '../../support/options.ts';
 import {
   type AllocatorContext,

@@ -13,9 +13,9 @@ import { durableKey } from '@hedgerow/core/internal/estate';
 import { servesZone } from '@hedgerow/core/internal/pool';
 import type { DurableMethods, DurableRequest } from '../../contract/durable.ts';
 import { checkFallbackPools, readPoolsWithFallbacks } from '../../contract/poolChains.ts';
+import { durableRequestSchemas } from '../../contract/requestSchemas.ts';
 import type { Parts } from '../../member/runtime/parts.ts';
 import { checkStrictOptions } from '../../support/options.ts';
-import { durableRequestSchemas } from '../../support/requestSchemas.ts';
 import type { DurableAddresses } from '../rundir/durable.ts';
 
 type Dependencies = Pick<Parts, 'env' | 'options'> & { readonly durable: DurableAddresses };

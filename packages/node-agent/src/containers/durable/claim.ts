@@ -6,7 +6,7 @@ import { durableNetwork } from '@hedgerow/core/internal/claims';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { DurableRequest } from '../../contract/durable.ts';
 import { adoptAdvice, needsAdoption } from '../../ipam/names/adoption.ts';
-import { unavailableOnNode } from '../../member/addresses/localPools.ts';
+import { unavailableOnNode } from '../../member/status/localPools.ts';
 import { nameToLabel } from '../../support/holderNames.ts';
 import { allocate } from '../allocator/allocate.ts';
 import { type AllocatorContext, nodeHost } from '../allocator/context.ts';

@@ -17,18 +17,18 @@ import {
   maxDurableAddresses,
 } from '@hedgerow/core/internal/estate';
 import type { Pool } from '@hedgerow/core/internal/pool';
+import { allocationOf } from '../../contract/allocationOf.ts';
 import type {
   DurableAllocation,
   DurableMethods,
   DurableRequest,
   DurableSelector,
 } from '../../contract/durable.ts';
+import { durableRequestSchemas, durableSelectorSchemas } from '../../contract/requestSchemas.ts';
 import { refuseStopped } from '../../member/operations/guard.ts';
 import type { Parts } from '../../member/runtime/parts.ts';
-import { allocationOf } from '../../support/allocationOf.ts';
 import { checkHolderName, nameToLabel } from '../../support/holderNames.ts';
 import { checkStrictOptions } from '../../support/options.ts';
-import { durableRequestSchemas, durableSelectorSchemas } from '../../support/requestSchemas.ts';
 import { eachInTurns } from '../../support/turns.ts';
 import { addressLocation } from '../locations.ts';
 import type { DurableAddresses } from '../rundir/durable.ts';

@@ -6,8 +6,8 @@
 import { contains, overlaps, type Prefix, parseAddress, prefixOf } from '@hedgerow/core/address';
 import type { Alarm } from '@hedgerow/core/internal/cluster';
 import { alarm } from '@hedgerow/core/internal/diagnostics';
-import { hostsInPools } from '../../member/addresses/localPools.ts';
 import { announcedAddressesInPool } from '../../member/machine/poolAddresses.ts';
+import { hostsInPools } from '../../member/status/localPools.ts';
 import type { ForeignMachines } from '../findings.ts';
 import type { Host } from '../host.ts';
 

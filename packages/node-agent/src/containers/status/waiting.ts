@@ -1,10 +1,10 @@
 /** What a host waits for, beyond what the reducer knows. */
 import type { Waiting } from '@hedgerow/core/internal/cluster';
 import { type WaitingArguments, waiting } from '@hedgerow/core/internal/diagnostics';
-import { effectiveHeldAddresses } from '../../member/addresses/unavailable.ts';
 import type { Parts } from '../../member/runtime/parts.ts';
 import { rangePools } from '../../member/runtime/poolKinds.ts';
 import { removalAdvice } from '../../member/status/recovery.ts';
+import { effectiveHeldAddresses } from '../../member/status/unavailable.ts';
 import type { Host } from '../host.ts';
 import { withBridgeName } from './hostRanges.ts';
 

@@ -29,9 +29,9 @@ import type { Pool } from '@hedgerow/core/internal/pool';
 import { decodeProof } from '@hedgerow/core/internal/register';
 import type { Replica } from '@hedgerow/core/internal/replica';
 import * as z from 'zod';
-import { withHostsExcluded } from '../../member/addresses/localPools.ts';
 import { isExcluded } from '../../member/machine/poolAddresses.ts';
 import type { Task } from '../../member/runtime/tasks.ts';
+import { withHostsExcluded } from '../../member/status/localPools.ts';
 import { intervalTask } from '../../member/tasks/schedule.ts';
 import type { Host } from '../host.ts';
 import {

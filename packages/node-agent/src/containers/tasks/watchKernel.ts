@@ -21,10 +21,10 @@ import { blockOf, bookPool, reservedReason } from '@hedgerow/core/internal/book'
 import { holderAt, recordPath } from '@hedgerow/core/internal/claims';
 import { containing } from '@hedgerow/core/internal/estate';
 import type { Pool } from '@hedgerow/core/internal/pool';
-import { type PoolSources, withHostsExcluded } from '../../member/addresses/localPools.ts';
-import { effectiveHeldAddresses } from '../../member/addresses/unavailable.ts';
 import { recordCheckFailure } from '../../member/runtime/failedChecks.ts';
 import type { Task } from '../../member/runtime/tasks.ts';
+import { type PoolSources, withHostsExcluded } from '../../member/status/localPools.ts';
+import { effectiveHeldAddresses } from '../../member/status/unavailable.ts';
 import { intervalTask, serializeRuns } from '../../member/tasks/schedule.ts';
 import { eachInTurns } from '../../support/turns.ts';
 import { type HeldAddress, storeHeldAddresses } from '../findings.ts';

@@ -11,7 +11,7 @@ import {
   causesAt,
   type UnavailableCause,
   type UnavailablePrefix,
-} from '../../member/addresses/unavailable.ts';
+} from '../../member/status/unavailable.ts';
 
 const adoptableCauseTexts: Partial<Record<UnavailableCause, string>> = {
   held: 'is live on this host without an allocation',

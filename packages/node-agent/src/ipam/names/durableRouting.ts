@@ -12,12 +12,12 @@ import type {
   DurableUpdateMethods,
 } from '../../contract/durable.ts';
 import { readPoolsWithFallbacks } from '../../contract/poolChains.ts';
+import { durableRequestSchemas, durableSelectorSchemas } from '../../contract/requestSchemas.ts';
 import type { MethodContext } from '../../member/operations/guard.ts';
 import type { Parts } from '../../member/runtime/parts.ts';
 import { allPools, durablePools } from '../../member/runtime/poolKinds.ts';
 import { checkHolderName, nameToLabel } from '../../support/holderNames.ts';
 import { checkStrictOptions, type OptionSchemas, optional } from '../../support/options.ts';
-import { durableRequestSchemas, durableSelectorSchemas } from '../../support/requestSchemas.ts';
 import { releaseAtRevision } from './conditionalRelease.ts';
 import { containerPools } from './containerPools.ts';
 import {

@@ -16,6 +16,7 @@ import {
   type NameTableReader,
 } from '@hedgerow/core/internal/nameLog';
 import type { Pool } from '@hedgerow/core/internal/pool';
+import { allocationOf } from '../../contract/allocationOf.ts';
 import type {
   DurableAllocation,
   DurableList,
@@ -24,7 +25,6 @@ import type {
 } from '../../contract/durable.ts';
 import { checkFallbackPools } from '../../contract/poolChains.ts';
 import type { Parts } from '../../member/runtime/parts.ts';
-import { allocationOf } from '../../support/allocationOf.ts';
 import { encodeValue } from '../../support/nameValues.ts';
 import { eachInTurns } from '../../support/turns.ts';
 import { sharedNamesOf } from '../state.ts';

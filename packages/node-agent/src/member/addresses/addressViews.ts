@@ -23,9 +23,9 @@ import type { Pool } from '@hedgerow/core/internal/pool';
 import type { AddressDetail, BlockReport } from '../../contract/addresses.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools } from '../runtime/poolKinds.ts';
+import { type MemberSources, unavailableOnMember } from '../status/localPools.ts';
+import { causesAt, type UnavailablePrefix } from '../status/unavailable.ts';
 import { durablePoolViews } from './durablePoolViews.ts';
-import { type MemberSources, unavailableOnMember } from './localPools.ts';
-import { causesAt, type UnavailablePrefix } from './unavailable.ts';
 
 interface LocatedAddress {
   readonly address: Address;

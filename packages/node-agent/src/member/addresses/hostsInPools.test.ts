@@ -1,7 +1,7 @@
 import { must } from '@hedgerow/core';
 import { parsePoolSpec } from '@hedgerow/core/internal/pool';
 import { expect, it, vi } from 'vitest';
-import { hostsInPools, type PoolSources } from './localPools.ts';
+import { hostsInPools, type PoolSources } from '../status/localPools.ts';
 
 it('hostsInPools scans the members again only after they or the pools have changed', () => {
   const members = new Map([

@@ -8,8 +8,8 @@ import type {
   PoolCounts,
 } from '../../contract/addresses.ts';
 import type { Steps } from '../../support/turns.ts';
+import type { MachineFindings } from '../status/unavailable.ts';
 import type { LocalTotals } from './localTotals.ts';
-import type { PoolFacts } from './unavailable.ts';
 
 /** Selects allocations. It sees blocks and addresses in address order. */
 type AllocationFilter = (pool: string, prefix: Prefix) => boolean;
@@ -45,16 +45,6 @@ export interface LocalMachine {
     readonly addresses: readonly { address: Address; text: string; namespace: string }[];
     readonly unseen?: string | undefined;
   }>;
-}
-
-/** The addresses that were found in use on the machine or on its networks. */
-export interface MachineFindings {
-  readonly addresses: readonly Address[];
-  readonly localNetwork: { readonly routers: readonly Address[] };
-  readonly foreign: { readonly machines: PoolFacts['foreign'] };
-  readonly held: PoolFacts['held'];
-  /** Reads the addresses of the machine's interfaces again. */
-  readAddresses(): void;
 }
 
 function* countNothing(): Steps<readonly never[]> {

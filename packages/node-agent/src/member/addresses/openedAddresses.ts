@@ -8,9 +8,9 @@ import { prefixesOf } from '@hedgerow/core/internal/spans';
 import type { PoolPlan } from '../../contract/pools.ts';
 import { formatList, nameOrId } from '../../support/text.ts';
 import { isAllocatable } from '../machine/poolAddresses.ts';
+import { isInMigration } from '../status/unavailable.ts';
 import type { QueryParts } from './addressQueries.ts';
 import { findLiveAddresses } from './liveAddresses.ts';
-import { isInMigration } from './unavailable.ts';
 
 const maxListed = 8;
 

@@ -3,12 +3,12 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Agent } from '../../contract/agent.ts';
 import { checkStrictOptions, optional } from '../../support/options.ts';
-import { clusterViewMethods } from '../addresses/clusterView.ts';
-import { addressReportMethods } from '../addresses/methods.ts';
 import type { EventBuffer } from '../runtime/eventBuffer.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allocatesWithoutQuorum, isAllocatingState } from '../status/allocating.ts';
+import { addressReportMethods } from './addressReports.ts';
 import { checkpointMethods } from './checkpoints.ts';
+import { clusterViewMethods } from './clusterView.ts';
 import { departureMethods } from './departures.ts';
 import { disputeMethods } from './disputes.ts';
 import { drainMethods } from './drains.ts';

@@ -12,7 +12,7 @@ import { durableAddressCount } from '@hedgerow/core/internal/estate';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { PoolStatus } from '../../contract/status.ts';
 import { cappedCount } from '../../support/text.ts';
-import { isBlockClosed, type MemberSources, unavailableOnMember } from '../addresses/localPools.ts';
+import { isBlockClosed, type MemberSources, unavailableOnMember } from './localPools.ts';
 import { reportedSize } from './mapReport.ts';
 import { isTooSmallForOffline, releasePinsCommand } from './offline.ts';
 

@@ -27,7 +27,7 @@ vi.mock('../../containers/networks/networks.ts', async (original) => ({
   ],
   hostRouters: async () => [],
 }));
-vi.mock('../../member/addresses/localPools.ts', () => ({
+vi.mock('../../member/status/localPools.ts', () => ({
   withHostsExcluded: (_: Host, pools: unknown) => pools,
 }));
 vi.mock('@hedgerow/core/internal/cluster', () => ({

@@ -13,16 +13,16 @@ import type {
 import { withPrefixLength } from '../../support/addresses.ts';
 import { checkStrictOptions, optional, required } from '../../support/options.ts';
 import { eachInTurns } from '../../support/turns.ts';
-import { type MethodContext, refuseStopped } from '../operations/guard.ts';
+import { decode, maxPages, type QueryParts, queryMember } from '../addresses/addressQueries.ts';
+import { locateAddress, showAddress } from '../addresses/addressViews.ts';
+import { durablePoolViews } from '../addresses/durablePoolViews.ts';
+import { findLiveAddresses } from '../addresses/liveAddresses.ts';
+import { createTotalsPoller } from '../addresses/poolTotals.ts';
 import { durablePools, rangePools } from '../runtime/poolKinds.ts';
 import type { Tasks } from '../runtime/tasks.ts';
 import { knownMembers } from '../status/nodes.ts';
 import { namedMember } from '../status/peers.ts';
-import { decode, maxPages, type QueryParts, queryMember } from './addressQueries.ts';
-import { locateAddress, showAddress } from './addressViews.ts';
-import { durablePoolViews } from './durablePoolViews.ts';
-import { findLiveAddresses } from './liveAddresses.ts';
-import { createTotalsPoller } from './poolTotals.ts';
+import { type MethodContext, refuseStopped } from './guard.ts';
 
 const membersPerPage = 16;
 

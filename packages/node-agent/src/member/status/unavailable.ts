@@ -77,6 +77,16 @@ export interface PoolFacts {
   readonly held: readonly { address: Address; where: string }[];
 }
 
+/** The addresses that were found in use on the machine or on its networks. */
+export interface MachineFindings {
+  readonly addresses: readonly Address[];
+  readonly localNetwork: { readonly routers: readonly Address[] };
+  readonly foreign: { readonly machines: PoolFacts['foreign'] };
+  readonly held: PoolFacts['held'];
+  /** Reads the addresses of the machine's interfaces again. */
+  readAddresses(): void;
+}
+
 /**
  * The unavailable prefixes of a pool. They may overlap, and the most specific cause comes first. Only `causesAt`
  * reports the cause `subnet`, because a pool can have a gateway in each of millions of blocks.

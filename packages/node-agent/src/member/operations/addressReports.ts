@@ -2,9 +2,9 @@
 import type { AddressMethods } from '../../contract/addresses.ts';
 import { required } from '../../support/options.ts';
 import { runInTurns } from '../../support/turns.ts';
-import type { MethodContext } from '../operations/guard.ts';
-import { showAddress, showBlock } from './addressViews.ts';
-import { durablePoolViews } from './durablePoolViews.ts';
+import { showAddress, showBlock } from '../addresses/addressViews.ts';
+import { durablePoolViews } from '../addresses/durablePoolViews.ts';
+import type { MethodContext } from './guard.ts';
 
 /** The methods for addresses that every member has. */
 export type AddressReportMethods = Pick<

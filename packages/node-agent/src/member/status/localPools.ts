@@ -9,8 +9,12 @@ import type { Pool } from '@hedgerow/core/internal/pool';
 import { announcedAddressesInPool } from '../machine/poolAddresses.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { machinePools } from '../runtime/poolKinds.ts';
-import type { MachineFindings } from './localAllocations.ts';
-import { prefixesWithCause, type UnavailablePrefix, unavailablePrefixes } from './unavailable.ts';
+import {
+  type MachineFindings,
+  prefixesWithCause,
+  type UnavailablePrefix,
+  unavailablePrefixes,
+} from './unavailable.ts';
 
 /** The parts that know why an address is unavailable. */
 export type PoolSources = Pick<Parts, 'env' | 'shell' | 'options'> & {

@@ -2,7 +2,7 @@
 import { formatAddress } from '@hedgerow/core/address';
 import { ipEntry } from '@hedgerow/core/internal/book';
 import type { OpenPool } from '@hedgerow/core/internal/claims';
-import type { Allocation } from '../contract/allocator.ts';
+import type { Allocation } from './allocator.ts';
 
 /** Formats an allocated address for the caller. */
 export function allocationOf(pool: OpenPool, address: Parameters<typeof ipEntry>[1]): Allocation {

@@ -2,11 +2,11 @@
 import { must } from '@hedgerow/core';
 import { expect, test } from 'vitest';
 import type { AddressPage, ClusterViewMethods } from '../../contract/clusterView.ts';
+import { answerQuery } from '../addresses/addressQueries.ts';
 import { noBlockUser } from '../feature.ts';
-import { createMethodContext } from '../operations/guard.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { answerQuery } from './addressQueries.ts';
 import { clusterViewMethods } from './clusterView.ts';
+import { createMethodContext } from './guard.ts';
 
 const row = {
   address: '10.0.0.9',

@@ -1,7 +1,8 @@
 /** The fields of the requests that both a host and the name log serve. */
-import type { AddressOptions } from '../contract/allocator.ts';
-import type { DurableRequest, DurableSelector } from '../contract/durable.ts';
-import { type OptionSchemas, optional, required } from './options.ts';
+
+import { type OptionSchemas, optional, required } from '../support/options.ts';
+import type { AddressOptions } from './allocator.ts';
+import type { DurableRequest, DurableSelector } from './durable.ts';
 
 /** The types of the fields of `AddressOptions`, for validation at run time. */
 export const addressOptionSchemas: OptionSchemas<AddressOptions> = {

@@ -9,20 +9,20 @@ import type { Alarm } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { Condition } from '@hedgerow/core/internal/diagnostics';
 import { tunnelNetwork } from '../../support/holderNames.ts';
-import type { Parts } from '../runtime/parts.ts';
-import type { Tasks } from '../runtime/tasks.ts';
-import { knownMembers } from '../status/nodes.ts';
-import { intervalTask, skipIfRunning } from '../tasks/schedule.ts';
-import { duplicateAlarm } from '../wording/duplicates.ts';
-import type { QueryParts } from './addressQueries.ts';
+import type { QueryParts } from '../addresses/addressQueries.ts';
 import {
   type AllocationListing,
   type ConfirmedDuplicate,
   confirmDuplicates,
   listAllocations,
   ownerOf,
-} from './compareAddresses.ts';
-import { forgottenHostWarnings } from './forgottenHosts.ts';
+} from '../addresses/compareAddresses.ts';
+import { forgottenHostWarnings } from '../addresses/forgottenHosts.ts';
+import type { Parts } from '../runtime/parts.ts';
+import type { Tasks } from '../runtime/tasks.ts';
+import { knownMembers } from '../status/nodes.ts';
+import { duplicateAlarm } from '../wording/duplicates.ts';
+import { intervalTask, skipIfRunning } from './schedule.ts';
 
 /** The longest time between two comparisons while there is a reason for them. */
 const maxCheckIntervalMs = 10_000;
