@@ -1,8 +1,8 @@
 /**
  * Allocates addresses without an embedded agent. Like the CNI plugin, it uses the run directory of the machine's agent, so it works
- * while that agent is busy, upgrading or down. It loads only Node's built-in modules and the run directory code.
+ * while that agent is busy, upgrading or down. It loads only the code for the run directory.
  *
- * @module
+ * @module node-agent/allocator
  */
 export { must, type Refusal, RefusalError, type Result } from '@hedgerow/core';
 export type {
