@@ -156,7 +156,7 @@ const phrases: readonly (readonly [string, Value])[] = [
   ['durable addresses \\| #', 'estate/durable.ts maxDurableAddresses'],
   ['proto #', 'support/routeTable.ts routeProtocol'],
   ['datagrams? to port #', 'containers/lan/kernel.ts discardPort'],
-  ['limited to #(?= prefixes per pool)', 'runtime/poolFiles.ts maxForeignMachines'],
+  ['limited to #(?= prefixes per pool)', 'containers/poolFiles.ts maxForeignMachines'],
   ['tries its guardians for #', 'supply/offlineUse.ts offlineDelayMs'],
   ['Event repeats every #', 'kubernetes/controller/events.ts refreshIntervalMs'],
   ['every living host, #', 'census/heir.ts maxConcurrentPolls'],

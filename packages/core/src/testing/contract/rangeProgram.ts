@@ -10,7 +10,7 @@ export interface PoolCall {
 }
 
 /** @internal What a host that lost its state directory keeps of its former peer. */
-export interface Reinstallation {
+interface Reinstallation {
   /** The former peer's member id. */
   readonly former: string;
   /** The ranges that the host still uses, and that the new peer has not reported yet. */

@@ -40,7 +40,7 @@ export interface DriverOptions {
 }
 
 /** What a `ContainerWatcher` gets from the driver. */
-export interface WatcherContext extends DriverOptions {
+interface WatcherContext extends DriverOptions {
   readonly unnamedContainers: UnnamedContainers;
 }
 
