@@ -1,5 +1,5 @@
 /**
- * Gets new ranges. A peer requests each block as the plugin does for a container that can use none of the open ones.
+ * Gets new ranges. A peer repeats `rangeWanted` until a block that it may choose is open, and then waits for its pin.
  *
  * Guarantee: a request stores all its ranges in one write, or none. A peer stores its first ones only once it has the
  * guardians that it can expect.
