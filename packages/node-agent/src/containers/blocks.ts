@@ -53,6 +53,10 @@ export class ContainerBlocks implements BlockUser {
     return this.#host()?.watchers.allocations ?? noAllocations;
   }
 
+  start(): void {
+    this.#host()?.watchers.kernel.start?.();
+  }
+
   scan(mayReuse?: boolean): Promise<void> | undefined {
     return this.#host()?.watchers.kernel.check(mayReuse);
   }

@@ -155,10 +155,6 @@ export class Containers implements Feature {
     });
   }
 
-  async prepare(): Promise<void> {
-    this.host?.watchers.kernel.start?.();
-  }
-
   tasks(): FeatureTasks {
     const parts = this.#parts;
     const tasks: FeatureTasks = this.host?.watchers.order() ?? {

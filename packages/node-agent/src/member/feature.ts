@@ -165,6 +165,8 @@ export interface BlockUser {
   readonly durable?: DurableBindings;
   /** Replaces the member's own rules for the pools that are added or changed on it. */
   readonly poolRules?: PoolRules;
+  /** The member calls it once, before the first scan. */
+  start?(): void;
   /** Looks for addresses that are live without an allocation. The member waits for it before it listens, grants space or leaves. Undefined if there is nothing to scan. */
   scan(mayReuse?: boolean): Promise<void> | undefined;
   /** The blocks that an earlier start left open. */

@@ -103,9 +103,10 @@ async function run(parts: Parts, setup: StartOptions): Promise<Result<Agent>> {
   if (!notLeftCheck.ok) return notLeftCheck;
   const startInput = buildStartInput(parts);
   if (!startInput.ok) return startInput;
-  for (const feature of parts.features) await feature.prepare?.();
   // Withhold the addresses that are live without an allocation, before any member can request space.
+  parts.blocks.start?.();
   await parts.blocks.scan();
+  for (const feature of parts.features) await feature.prepare?.();
   await nextTurn();
   await setup.release?.();
   const listening = await parts.transport.start();

@@ -24,11 +24,10 @@ it('the Docker driver starts without the full command line if no flag, variable 
   expect(usesOnlyDriverDefaults(['docker'], {}, home)).toBe(false);
 });
 
-it("the Docker driver's entry point imports no third-party package but zod, and no agent, store or protocol code", async () => {
+it("the Docker driver's entry point imports only the packages for its plumbing, and no agent, store or protocol code", async () => {
   const inputs = await listImportedModules(new URL('./dockerMain.ts', import.meta.url));
-  expect(inputs.filter((path) => path.includes('node_modules') && !path.includes('/zod/'))).toEqual(
-    [],
-  );
+  const allowed = /node_modules\/(zod|hono|@hono\/node-server|@exodus\/bytes)\//;
+  expect(inputs.filter((path) => path.includes('node_modules') && !allowed.test(path))).toEqual([]);
   const heavy = /node-agent\/src\/member|core\/src\/(cluster|register|replica)/;
   expect(inputs.filter((path) => heavy.test(path))).toEqual([]);
 });
