@@ -130,9 +130,7 @@ async function measure(count: number, old: Build): Promise<readonly string[]> {
 }
 
 const { tree, hedgerow: program } = await buildOfVersion(release);
-const { openState: open } = await import(
-  join(tree, 'packages/node-agent/src/member/store/index.ts')
-);
+const { openState: open } = await import(join(tree, 'packages/node-agent/src/store/index.ts'));
 const section = createSection('A checkpoint of thousands of members');
 section.print(`One real agent takes part in a cluster's first checkpoint. The other members are synthetic, with five signed entries each, and one connection on loopback
 delivers their gossip. The agent has no space and no guardians, and keeps dialling members that do not run. Both builds run at the same time, once.
