@@ -158,7 +158,7 @@ export { createAgent } from './entries/createAgent.ts';
 export { openIpam } from './entries/openIpam.ts';
 export { openRanges } from './entries/openRanges.ts';
 export { isIpamError } from './library/isIpamError.ts';
-// Export directly, because the declarations of agent/index.ts need libp2p's types, which the package does not install.
+// Export directly, because the declarations of member/index.ts need libp2p's types, which the package does not install.
 export type { Born } from './member/setup/createMember.ts';
 export { type Founded, type InitOptions, initCluster } from './member/setup/initCluster.ts';
 export { type JoinOptions, joinCluster } from './member/setup/joinCluster.ts';
