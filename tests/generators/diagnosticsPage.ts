@@ -8,12 +8,17 @@ import {
   grantRefusals,
   recoveryActions,
   refusals,
+  type WarningArguments,
   type Wording,
   waitingCatalogue,
   warnings,
 } from '@hedgerow/core/internal/diagnostics';
 import { agentFindings } from '../../packages/node-agent/src/cli/doctor/messages.ts';
 import { withFlagNames } from '../../packages/node-agent/src/cli/flagNames.ts';
+import {
+  type OverlapArguments,
+  overlapCatalogue,
+} from '../../packages/node-agent/src/containers/networks/messages.ts';
 import { dnsFindings } from '../../packages/node-agent/src/dns/doctor/messages.ts';
 import { networkFindings } from '../../packages/node-agent/src/network/doctor/messages.ts';
 import { runtimeFindings } from '../../packages/node-agent/src/runtimes/doctor/messages.ts';
@@ -87,7 +92,10 @@ export const sections: readonly { heading: string; intro: string; entries: Rende
     heading: 'Warnings and advice',
     intro:
       'A warning is a likely misconfiguration; a healthy cluster has none. Codes of severity `info` are advice, which only `member ls` and `authority ls` print. In JSON, both are in `notices`, with `code`, `cause`, `args`, `severity`, `message`, `remedy` and `runbook`.',
-    entries: renderCatalogue(warnings, warningExamples),
+    entries: renderCatalogue<OverlapArguments & WarningArguments>(
+      { ...overlapCatalogue, ...warnings },
+      warningExamples,
+    ),
   },
   {
     heading: 'Findings of doctor',
@@ -110,7 +118,7 @@ export const sections: readonly { heading: string; intro: string; entries: Rende
 ];
 
 const note =
-  '<!-- Generated from packages/core/src/diagnostics. To update: npx vitest run tests/tidy/diagnostics.test.ts -u -->';
+  '<!-- Generated from the catalogues of messages in the source. To update: npx vitest run tests/tidy/diagnostics.test.ts -u -->';
 
 const head = `# Diagnostics
 

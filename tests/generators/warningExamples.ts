@@ -1,5 +1,7 @@
 // Sample arguments for every cause of the warnings and the advice.
+
 import type { WarningArguments } from '@hedgerow/core/internal/diagnostics';
+import type { OverlapArguments } from '../../packages/node-agent/src/containers/networks/messages.ts';
 import type { Examples } from './diagnosticExamples.ts';
 
 const [pool, device, address, detail] = ['lan', 'eth0', '192.0.2.7', '<reason>'];
@@ -18,7 +20,7 @@ const copies = {
   containers: ['alder', 'birch'].map((host) => ({ host, container: 'shop-db-1' })),
 };
 
-export const warningExamples: Examples<WarningArguments> = {
+export const warningExamples: Examples<OverlapArguments & WarningArguments> = {
   overlap: {
     network: [{ ...network, hasRanges: false }],
     docker: [{ ...network, device: 'docker0' }],

@@ -53,4 +53,10 @@ export type {
 } from './types.ts';
 export { adviceForUp, replaceThisHostAdvice } from './upAdvice.ts';
 export { type Allocation, type WaitingArguments, waitingCatalogue } from './waiting.ts';
-export { membershipCodes, promotionCommand, type WarningArguments, warnings } from './warnings.ts';
+export {
+  applyRemedySteps,
+  membershipCodes,
+  promotionCommand,
+  type WarningArguments,
+  warnings,
+} from './warnings.ts';

@@ -6,6 +6,7 @@ import {
   warning,
 } from '@hedgerow/core/internal/diagnostics';
 import { expect, test } from 'vitest';
+import { overlapWarning } from '../../containers/networks/messages.ts';
 import type { Status } from '../../contract/status.ts';
 import { healthText } from './healthText.ts';
 
@@ -154,7 +155,7 @@ test('status gives one remedy for the containers of a Docker network without the
   const addresses = [{ address: '10.0.5.2', where: 'a container' }];
   const held = waiting('held', 'no-claim', { pool: 'default', addresses });
   const args = { pool: 'default', prefix: '10.0.0.0/16', network: '10.0.5.0/24', device: 'br-a' };
-  const notices = [warning('overlap', 'docker-network', args)];
+  const notices = [overlapWarning('docker-network', args)];
   expect(textOf({ waiting: [held] })).toContain('hedgerow import');
   expect(textOf({ waiting: [held], notices })).not.toContain('hedgerow import');
 });

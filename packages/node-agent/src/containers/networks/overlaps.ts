@@ -11,7 +11,7 @@ import {
   type Prefix,
   prefixOf,
 } from '@hedgerow/core/address';
-import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
+import type { Condition } from '@hedgerow/core/internal/diagnostics';
 import type { OwnershipView } from '@hedgerow/core/internal/ownership';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import {
@@ -23,6 +23,7 @@ import { shellQuote } from '../../support/text.ts';
 import { isBridgeOfOpenBlock } from './blockBridge.ts';
 import { isPodBridge } from './containerBridges.ts';
 import type { LocalNetwork } from './localNetwork.ts';
+import { overlapWarning } from './messages.ts';
 import type { HostNetwork, HostRoute } from './networks.ts';
 
 /** The most networks, and the most routes, to report for one pool. */
@@ -159,12 +160,12 @@ function networkOverlapWarning(
 ): Condition {
   const { device, prefix } = found;
   const args = { ...poolArgs(pool), network: formatPrefix(prefix), device };
-  if (device.startsWith('docker')) return warning('overlap', 'docker', args);
+  if (device.startsWith('docker')) return overlapWarning('docker', args);
   if (isContainerBridge(found, routers) && /^br-[0-9a-f]{12}$/.test(device))
-    return warning('overlap', 'docker-network', args);
+    return overlapWarning('docker-network', args);
   if (isContainerBridge(found, routers))
-    return warning('overlap', 'bridge', { ...args, removal: removalCommand(device) });
-  return warning('overlap', 'network', { ...args, hasRanges: pool.range !== undefined });
+    return overlapWarning('bridge', { ...args, removal: removalCommand(device) });
+  return overlapWarning('network', { ...args, hasRanges: pool.range !== undefined });
 }
 
 /**
@@ -178,7 +179,7 @@ function leftoverBridgeWarnings(
   if (pool.exclude?.some((each) => contains(prefixOf(each), address))) return [];
   const bridge = { network: formatPrefix(prefix), device, address: formatAddress(address) };
   return [
-    warning('overlap', 'kept-bridge', {
+    overlapWarning('kept-bridge', {
       ...poolArgs(pool),
       ...bridge,
       removal: removalCommand(device),
@@ -188,7 +189,7 @@ function leftoverBridgeWarnings(
 
 function routeOverlapWarning(pool: Pool, { prefix, gateway, device }: HostRoute): Condition {
   const network = formatPrefix(prefix);
-  return warning('overlap', 'route', { ...poolArgs(pool), network, gateway, device });
+  return overlapWarning('route', { ...poolArgs(pool), network, gateway, device });
 }
 
 /**
@@ -197,7 +198,7 @@ function routeOverlapWarning(pool: Pool, { prefix, gateway, device }: HostRoute)
 function hostAddressWarnings(pool: Pool, { device, address }: HostNetwork): readonly Condition[] {
   if (!isAllocatable(pool, address)) return [];
   return [
-    warning('overlap', 'host-address', {
+    overlapWarning('host-address', {
       ...poolArgs(pool),
       address: formatAddress(address),
       device,
@@ -209,5 +210,5 @@ function hostAddressWarnings(pool: Pool, { device, address }: HostNetwork): read
 function routerProblem(pool: Pool, router: Address): readonly Condition[] {
   const why = whyNotAllocatable(pool, router);
   if (why !== undefined && why !== 'perhaps-router' && why !== 'outside-range') return [];
-  return [warning('overlap', 'router', { ...poolArgs(pool), address: formatAddress(router) })];
+  return [overlapWarning('router', { ...poolArgs(pool), address: formatAddress(router) })];
 }
