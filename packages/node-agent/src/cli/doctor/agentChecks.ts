@@ -61,7 +61,7 @@ export function checkAgent(facts: Facts): readonly Finding[] {
     ...status.alarms.map((alarm) => toFinding('problem', alarm)),
     ...status.waiting
       .filter(({ code }) => !codesCheckedElsewhere.has(code))
-      .map((each) => waitingFinding(each, status)),
+      .map((each) => waitingFinding(each, status, facts)),
     ...slowNotices.map((each) => toFinding('warning', each)),
   ];
   if (status.version !== version) {
@@ -106,12 +106,20 @@ function removalFindings({ alarms }: Status): readonly Finding[] {
  * Turns a waiting entry of the status into a finding. `doctor` does not print the entry's recovery steps, so the
  * finding warns of a risky command only if the message itself names that command.
  */
-function waitingFinding({ risk: _, ...entry }: Status['waiting'][number], status: Status): Finding {
+function waitingFinding(
+  { risk: _, ...entry }: Status['waiting'][number],
+  status: Status,
+  { packets = [] }: Facts,
+): Finding {
   const risk = riskOf('waiting', entry);
   const refusesNames = entry.code === 'names' && entry.cause !== 'leaving';
-  // `allocationFaults` has the problem if the whole pool lacks addresses.
-  const stopsOneNetwork =
-    isFullNetwork(entry) && !poolsWithoutAddress(status.waiting, status).includes(entry.pool ?? '');
+  // `allocationFaults` has the problem if the whole pool lacks addresses. The entry outlasts a repair by some seconds,
+  // so it is only a warning if the packet probe has just got an address.
+  const explainedPools = [
+    ...poolsWithoutAddress(status.waiting, status),
+    ...packets.flatMap(({ attachedIn = [] }) => attachedIn),
+  ];
+  const stopsOneNetwork = isFullNetwork(entry) && !explainedPools.includes(entry.pool ?? '');
   const label = entry.code === 'space' && entry.pool ? `pool ${entry.pool}` : 'waiting';
   return toFinding(refusesNames || stopsOneNetwork ? 'problem' : 'warning', {
     ...entry,

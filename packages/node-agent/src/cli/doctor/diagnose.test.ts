@@ -770,6 +770,11 @@ describe.each([0, 64])('a full network, with %i spare addresses of its pool here
     expect(diagnoseSetUp({ ...well, agent }).problems).toBe(0);
   });
 
+  test('is no problem of that network once the packet probe gets an address again', () => {
+    const packets = [{ label: 'back', repair: '', paths: [], attachedIn: ['default'] }];
+    expect(diagnose({ ...well, agent, packets }).problems).toBe(reserve === 0 ? 1 : 0);
+  });
+
   test("has only the packet probe's finding, which names the network", () => {
     const probed = { label: 'back', failure: 'full', repair: 'recreate', paths: [] };
     const packets = [{ ...probed, fullIn: ['default'] }];

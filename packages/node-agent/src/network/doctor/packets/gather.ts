@@ -67,6 +67,7 @@ async function examineNetwork(
         skipped: message,
       }));
   const untested = { label: network.label, repair: network.repair, paths: [] };
+  if (outcome.paths?.length) return { ...untested, ...outcome, attachedIn: network.pools };
   if (!outcome.isSubnetFull) return { ...untested, ...outcome };
   const explanation = await explainFullNetwork(network, facts, host);
   if (explanation === undefined) return { ...untested, skipped: noAddressText };

@@ -78,6 +78,8 @@ export interface PacketFacts extends Pick<ProbedNetwork, 'label' | 'repair'> {
   readonly failure?: string;
   /** The network's pools, if it failed because it has used up its part of them. */
   readonly fullIn?: readonly string[];
+  /** The network's pools, if the probe got its addresses. */
+  readonly attachedIn?: readonly string[];
   readonly paths: readonly ProbedPaths[];
   readonly lookup?: DnsLookupResult | undefined;
 }
