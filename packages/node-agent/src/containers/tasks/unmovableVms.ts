@@ -19,6 +19,15 @@ import { vmMigrationWarning } from '../status/vmWarnings.ts';
 /** What the other nodes know against a new pod of a VM. It is empty if the pod may start. */
 type VmObjection = Pick<VmReport, 'doubt' | 'refusal'>;
 
+/** An address that a pod of the VM has on another host. */
+interface RunningAddress {
+  readonly address: string;
+  readonly host: string;
+}
+
+/** The result of a search. */
+type VmSearch = VmObjection & { readonly running?: readonly RunningAddress[] };
+
 /** For this long after its start, an agent waits for members that are not connected yet. */
 const startupGraceMs = 10_000;
 /** How long a search waits for a member that seems alive. The plugin waits 15 s for the result. */
@@ -30,7 +39,7 @@ export class UnmovableVmSearches {
   readonly #parts: Parts;
   readonly #onResult: () => void;
   /** By the id of the question. The value is undefined while its search runs. */
-  readonly #results = new Map<string, VmObjection | undefined>();
+  readonly #results = new Map<string, VmSearch | undefined>();
 
   constructor(parts: Parts, onResult: () => void) {
     this.#parts = parts;
@@ -49,9 +58,11 @@ export class UnmovableVmSearches {
   reports(): readonly (readonly [string, VmReport])[] {
     const { state } = this.#parts.shell;
     const movable = new Map(vmReportsOf(state));
-    return [...this.#results].flatMap(([id, objection]) => {
+    return [...this.#results].flatMap(([id, search]) => {
       const report = state.names === undefined ? { addresses: [] } : movable.get(id);
-      return report && objection ? [[id, { ...report, ...objection }] as const] : [];
+      if (report === undefined || search === undefined) return [];
+      const { running = [], ...objection } = search;
+      return [[id, { ...report, ...objectToUnlisted(report, running), ...objection }] as const];
     });
   }
 
@@ -67,7 +78,7 @@ export class UnmovableVmSearches {
  * Asks the other members for the pods of a VM. As in the reducer's lookup, an unreachable minority blocks no VM, and
  * neither does one node of two.
  */
-async function searchUnmovableVm(parts: Parts, vm: string): Promise<VmObjection> {
+async function searchUnmovableVm(parts: Parts, vm: string): Promise<VmSearch> {
   const { env, shell } = parts;
   // A joining node does not know the other members yet.
   while (!shell.state.booted && isStarting(parts)) await pause(retryPauseMs);
@@ -82,7 +93,29 @@ async function searchUnmovableVm(parts: Parts, vm: string): Promise<VmObjection>
   );
   if (refusal !== undefined) return { refusal };
   const silent = answers.filter((answer) => answer === undefined).length;
-  return others.length > 1 && 2 * silent > others.length ? { doubt: 'no-majority' } : {};
+  if (others.length > 1 && 2 * silent > others.length) return { doubt: 'no-majority' };
+  const running = others.flatMap((member, at) => {
+    const host = nameOrId(namedMember(env, member));
+    return (answers[at] ?? []).map(({ address }) => ({ address, host }));
+  });
+  return { running };
+}
+
+/**
+ * Refuses the pod while the reducer's lookup lacks an address that the VM has. A pool that has only just become sticky
+ * has no names yet, and the pod would get another address.
+ * @internal
+ */
+export function objectToUnlisted(
+  { addresses }: VmReport,
+  running: readonly RunningAddress[],
+): VmObjection {
+  const unlisted = running.find(
+    ({ address }) => !addresses.some(({ prefix }) => prefix.startsWith(`${address}/`)),
+  );
+  if (unlisted === undefined) return {};
+  const message = `this VM runs on host ${unlisted.host}, which cannot hand over its address ${unlisted.address} yet`;
+  return { refusal: { message, advice: 'Start the migration again in a few seconds' } };
 }
 
 function isStarting({ env, shell }: Parts): boolean {
