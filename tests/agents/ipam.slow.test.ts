@@ -45,7 +45,7 @@ it.each([
   [{ create: 'false' }, 'bad-option'],
   [{ joinn: 'x' }, 'bad-option'],
   [{ tuning: { heartbeat: 1 } }, 'bad-option'],
-  [{ peers: ['127.0.0.1:4710'] }, 'bad-option'],
+  [{ peers: ['127.0.0.1:99999'] }, 'bad-option'],
   [{ http: '9710' }, 'bad-option'],
   [{ pools: [] }, 'bad-option'],
   [{ pools: ['vpn=10.8.0.0/33'] }, 'bad-pool'],
