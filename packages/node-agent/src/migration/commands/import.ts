@@ -26,6 +26,8 @@ const dryRunText = 'Nothing was changed. Add --yes to do this.';
  * its interface.
  */
 const replanDelayMs = 500;
+/** On a busy host, each new plan can meet another such container. */
+const maxReplans = 4;
 
 interface Flags {
   readonly conf?: string;
@@ -158,10 +160,7 @@ async function runImport(
   const { planText, countRefusals, applyImport, withRemoteDuplicates } = await import(
     '../import/index.ts'
   );
-  const firstPlan = await source.plan();
-  const hasRefusedStep =
-    firstPlan.ok && firstPlan.value.steps.some(({ state }) => state === 'refused');
-  const localPlan = hasRefusedStep ? await sleep(replanDelayMs).then(source.plan) : firstPlan;
+  const localPlan = await settledPlan(source);
   if (!localPlan.ok) return localPlan;
   const plan = await withRemoteDuplicates(site, localPlan.value);
   const refusalCount = partly ? 0 : countRefusals(plan);
@@ -278,3 +277,13 @@ export const importCommands: readonly CommandSpec[] = [
   importWhereabouts,
   importDocker,
 ];
+
+/** Plans the import, and again for as long as a refusal may come from a container that is being removed. */
+async function settledPlan(source: ImportSource): ReturnType<ImportSource['plan']> {
+  for (let replans = 0; ; replans++) {
+    const plan = await source.plan();
+    const isRefused = plan.ok && plan.value.steps.some(({ state }) => state === 'refused');
+    if (!isRefused || replans === maxReplans) return plan;
+    await sleep(replanDelayMs);
+  }
+}
