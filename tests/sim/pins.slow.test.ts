@@ -2,7 +2,7 @@
 import * as testing from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
 import { fixedAddresses } from './mutants/fixedAddresses.ts';
-import { pinSituations } from './mutants/pinnedSites.ts';
+import { pinSituations, pinUnknownToForgottenHeir } from './mutants/pinnedSites.ts';
 
 const { pinnedInPart, pinnedBesideCopy, pinnedAfterRefusedNow, pinnedThroughHeirs } = pinSituations;
 const pinned = { pinnedInPart, pinnedBesideCopy, pinnedAfterRefusedNow, pinnedThroughHeirs };
@@ -13,3 +13,7 @@ it.each(Object.entries({ ...pinned, ...fixedAddresses }))(
     expect(play(testing)).toBe(undefined);
   },
 );
+
+it('S24 reports an heir that frees a block which was pinned after its own forget (open seed 1600166)', () => {
+  expect(pinUnknownToForgottenHeir(testing)).toMatch(/^n3 may use .*, in which n1 pins a block$/);
+});

@@ -25,6 +25,13 @@ it('the range of a removed peer stays unused beyond the hold-down, until a remov
   expect(rangeSituations.removedWhileStopped(testing)).toBe(undefined);
 });
 
+it.each(['statementKeptInCensus', 'statementLostInCensus'] as const)(
+  'an heir frees the range of a force-forgotten peer only if no remaining member stored it: %s',
+  (name) => {
+    expect(rangeSituations[name](testing)).toBe(undefined);
+  },
+);
+
 it.each(['poolSetAtOnce', 'poolSetInPartition'] as const)(
   'no successful setPool is lost: %s',
   (name) => {

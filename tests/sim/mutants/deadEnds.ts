@@ -1,5 +1,5 @@
 // Situations that once had no way out, or no advice that led there. Each ends with an operator who follows the advice of `status`.
-import type { Cluster, SimNode } from '@hedgerow/core/testing';
+import type { Cluster, ClusterOptions, SimNode } from '@hedgerow/core/testing';
 import { dropInputs } from './grantHelpers.ts';
 import { forget, minute, nodeAt, type Simulator, startCluster, wait } from './helpers.ts';
 
@@ -165,6 +165,42 @@ function departedGuardianRuns(sim: Simulator): string | undefined {
   return owner.isUp ? 'the node does not leave after its census' : undefined;
 }
 
+/**
+ * A donor has published its grant to a forgotten member, and dies before it publishes the take-back. Its register loses its
+ * quorum, and the recipient's does not. Seed 1700211 first showed this.
+ */
+function donorLostInTakeBack(
+  sim: Simulator,
+  options: Pick<ClusterOptions, 'checkpoints'> = {},
+): string | undefined {
+  const cluster = startCluster(sim, 3, 8, options);
+  const [heir, donor, recipient] = [nodeAt(cluster, 0), nodeAt(cluster, 1), nodeAt(cluster, 7)];
+  const guardiansOf = ({ member }: SimNode): readonly SimNode[] =>
+    (heir.replica?.registers.latest(member)?.members ?? []).flatMap((each) =>
+      cluster.nodesOf(each.member),
+    );
+  const inCounter = recipient.disk.register.estate.in[donor.member] ?? 0;
+  const request = { type: 'request', pool: 'default', length: 26, needed: true } as const;
+  kill(sim, [recipient]);
+  donor.take({ type: 'message', from: recipient.member, message: { ...request, inCounter } });
+  wait(cluster, 3 * minute);
+  const { pool = '', prefix = '' } = donor.disk.register.estate.outbox[0]?.record.body ?? {};
+  if (prefix === '') return 'the situation does not come about: no grant is pending';
+  const isPublished = () => heir.replica?.view.lookup(pool, prefix)?.owner === recipient.member;
+  forget(cluster, recipient, false);
+  for (let ms = 0; ms < minute && !isPublished(); ms += 100) wait(cluster, 100);
+  const spared = [heir, donor, recipient, ...guardiansOf(recipient)];
+  kill(sim, [donor, ...guardiansOf(donor).filter((each) => !spared.includes(each))]);
+  wait(cluster, minute);
+  if (!isPublished()) return 'the situation does not come about: no grant outlasts its donor';
+  return checkAfterAdvice(sim, cluster);
+}
+
+/** The same, and a checkpoint then drops the record that names the donor. */
+function donorLostBeforeCheckpoint(sim: Simulator): string | undefined {
+  return donorLostInTakeBack(sim, { checkpoints: { entries: 5, everyMs: 10_000 } });
+}
+
 /** Both members of a cluster of two restart. Each needs the other's confirmation, so L2 must not exempt either. */
 function pairRestarts(sim: Simulator): string | undefined {
   const cluster = startCluster(sim, 7, 2);
@@ -187,5 +223,7 @@ export const deadEnds = {
   heirLostWithItsRecords,
   rolledBackWithoutGuardians,
   departedGuardianRuns,
+  donorLostInTakeBack,
+  donorLostBeforeCheckpoint,
   pairRestarts,
 };

@@ -62,7 +62,7 @@ export const durable: readonly Mutant[] = [
     'false',
   ),
   killedBy(
-    'to a guardian',
+    'for a force-forget',
     'durableForgottenUnconfirmed',
     'a forget needs no confirmation of durable addresses',
     'estate/durable.ts',

@@ -25,7 +25,7 @@ const pools = [
   { name: 'default', prefix: '10.32.0.0/22', blockLength: 28, subnet: 'pool' as const },
 ];
 
-type Overrides = Pick<ClusterOptions, 'runDir' | 'spare'>;
+type Overrides = Pick<ClusterOptions, 'runDir' | 'spare' | 'pinsBlocks'>;
 
 /** Five nodes with two offline blocks each. */
 function setUp(sim: Simulator, overrides: Overrides = {}): { cluster: Cluster; edge: SimNode } {
@@ -315,6 +315,23 @@ function offlineBlockRequested(sim: Simulator): string | undefined {
   return firstProblem(cluster);
 }
 
+/** A node serves a static offline block beside its two others, and then learns that the block is no longer static. */
+function staticEndsWhileOffline(sim: Simulator): string | undefined {
+  const { cluster, edge } = setUp(sim, { pinsBlocks: true });
+  const setStatic = (area: string, sequence: number): void => {
+    const change = cluster.replicas.change('default', { static: [area] }, sequence);
+    edge.take({ type: 'membership', entries: [change] });
+    wait(cluster, minute);
+  };
+  startContainers(edge);
+  const [address = 0] = edge.containers.running[0]?.addresses ?? [];
+  setStatic(cluster.space.prefixOf(address >> 8), 1);
+  if (offlinePrefixes(edge).length !== 3) return 'the static offline block does not come about';
+  reboot(edge, 1_000);
+  setStatic('10.32.2.0/29', 2);
+  return firstProblem(cluster, [startContainers(edge) === 0, 'the node stops allocating']);
+}
+
 export const offlineSituations = {
   rebootedAlone,
   rebootedOften,
@@ -331,4 +348,5 @@ export const offlineSituations = {
   wipedOffline,
   closedAndReopened,
   rebootedUntilIsolated,
+  staticEndsWhileOffline,
 };

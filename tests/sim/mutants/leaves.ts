@@ -2,7 +2,7 @@
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
 import { checkAfterAdvice, kill } from './deadEnds.ts';
 import { estateOf, setupFailed } from './grantHelpers.ts';
-import { forget, minute, nodeAt, type Simulator, startCluster, wait } from './helpers.ts';
+import { forget, minute, nodeAt, type Simulator, startCluster, tuning, wait } from './helpers.ts';
 
 /** Tells a node to leave. Its machine is switched off once it has left. */
 export function leave(node: SimNode): void {
@@ -70,5 +70,40 @@ function leavesBesideDeliveredOutbox(sim: Simulator): string | undefined {
   return checkAfterAdvice(sim, cluster);
 }
 
+/**
+ * A guardian reclaims the reserve of a member that is off, and crashes before it accepts it. The third member then
+ * leaves, so no guardian but the owner itself can prove the reclaim.
+ */
+function leavesBesideOpenReclaim(sim: Simulator): string | undefined {
+  const cluster = startCluster(sim, 1, 3);
+  const [owner, ...others] = cluster.nodes as [SimNode, ...SimNode[]];
+  const reclaims = () =>
+    cluster.registers
+      .of(owner.member)
+      .flatMap(({ outbox }) => outbox.filter(({ record }) => record.body.kind === 'reclaim'));
+  owner.crash('kill', false);
+  wait(cluster, tuning.reclaimMs - minute);
+  for (let ms = 0; ms < 5 * minute && reclaims().length === 0; ms += 1) wait(cluster, 1);
+  const heir = others.find(({ member }) => member === reclaims()[0]?.to);
+  const leaver = others.find((node) => node !== heir);
+  if (heir === undefined || leaver === undefined) return `${setupFailed}: nothing is reclaimed`;
+  heir.crash('kill', false);
+  owner.start();
+  wait(cluster, minute);
+  leave(leaver);
+  wait(cluster, minute);
+  const [guardians] = cluster.registers.setsOf(owner.member);
+  if (guardians?.members.length !== 1 || reclaims().length === 0)
+    return `${setupFailed}: the owner does not store the reclaim alone`;
+  heir.start();
+  wait(cluster, 5 * minute);
+  if (reclaims().length > 0) return 'the heir never gets the reclaimed space';
+  return leaver.isUp ? 'the leave does not finish' : cluster.violation?.message;
+}
+
 /** By name. */
-export const leaveSituations = { leavesBesideWiped, leavesBesideDeliveredOutbox };
+export const leaveSituations = {
+  leavesBesideWiped,
+  leavesBesideDeliveredOutbox,
+  leavesBesideOpenReclaim,
+};

@@ -228,7 +228,7 @@ export const nameLog: readonly Mutant[] = [
     'if (false)',
   ),
   killedByRestore(
-    'random restores',
+    'random restores from backups',
     'logLongerWins',
     'the longer history replaces that of a majority',
     'nameLog/forks.ts',
@@ -252,7 +252,7 @@ export const nameLog: readonly Mutant[] = [
     'true',
   ),
   killedByRestore(
-    'random restores',
+    'random restores from backups',
     'logErasesLoser',
     'the names that lose a fork are erased',
     'nameLog/storage.ts',
@@ -305,6 +305,22 @@ export const nameLog: readonly Mutant[] = [
     'a call is executed before the suspension that a copy has announced',
     'nameLog/execute.ts',
     ' || isSuspensionDue',
+    '',
+  ),
+  killedByRestore(
+    'keeps its vote until',
+    'logVotersOvertakeSuspension',
+    'the voters change before a copy has suspended allocation',
+    'nameLog/leading.ts',
+    'isSuspensionDue(replica) &&',
+    'false &&',
+  ),
+  killedByRestore(
+    'makes a census suspend',
+    'logCensusOvertakesSuspension',
+    'a census ignores the suspension that a copy has announced',
+    'nameLog/census.ts',
+    'isSuspensionDue(replica) ||',
     '',
   ),
   killedBySituation(

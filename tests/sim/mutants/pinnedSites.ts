@@ -301,6 +301,30 @@ function pinUndoneByCensus(sim: Simulator): string | undefined {
   return cluster.excused.has('S24') ? undefined : 'the situation does not come about: no census';
 }
 
+/**
+ * A node is forgotten while it is cut off, so another pins a block without it. All others then die, and are
+ * force-forgotten on that node. Returns what S24 reports: this is the open seed 1600166.
+ */
+export function pinUnknownToForgottenHeir(sim: Simulator): string | undefined {
+  const { cluster, edge: heir } = setUp(sim, 4);
+  const others = cluster.nodes.filter((node) => node !== heir);
+  for (const other of others) cutLink(cluster, heir, other);
+  wait(cluster, minute);
+  cluster.wronglyForgotten.add(heir.member);
+  forgetAndWait(sim, heir, false);
+  cluster.tried.add('setOffline');
+  sim.allFaultEvents.find(({ name }) => name === 'setOffline')?.play(cluster, [1, 2]);
+  wait(cluster, 2 * minute);
+  for (const node of others) sim.bury(node, 'dieBeyond');
+  cluster.tried.add('forgetUnsafe');
+  sim.tellGiveUp(
+    heir,
+    others.map(({ member }) => member),
+  );
+  wait(cluster, 5 * minute);
+  return cluster.violation?.message;
+}
+
 export const pinSituations = {
   pinUndoneByCensus,
   pinnedInPart,

@@ -212,6 +212,41 @@ function removedWhileStopped(sim: Simulator): string | undefined {
     : `\`now\` did not free ${range}`;
 }
 
+/** One of three peers gets a range. It is then force-forgotten with the second, and the hold-down ends on the third. */
+function loseTwoOfThree(sim: Simulator, isHeirDown: boolean): Cluster {
+  const { cluster, peers } = setUp(sim, 7, 3);
+  const [heir, ...lost] = peers as [SimNode, SimNode, SimNode];
+  if (isHeirDown) heir.crash('down', false);
+  wait(cluster, 6_000);
+  request(lost[0]);
+  for (const peer of lost) sim.bury(peer, 'dieBeyond');
+  if (isHeirDown) heir.start();
+  wait(cluster, 2 * minute);
+  cluster.tried.add('forgetUnsafe');
+  sim.tellGiveUp(
+    heir,
+    lost.map(({ member }) => member),
+  );
+  wait(cluster, 5 * minute);
+  return cluster;
+}
+
+/** The heir was down, so the range's statement is lost. That is a stated limit. Seed 1700257 first showed it. */
+function statementLostInCensus(sim: Simulator): string | undefined {
+  const { violation, excused } = loseTwoOfThree(sim, true);
+  if (violation !== undefined) return violation.message;
+  return excused.has('S24: a range that only removed members stored')
+    ? undefined
+    : 'the situation does not come about: the heir has the statement';
+}
+
+/** The heir has the statement, so no limit applies. */
+function statementKeptInCensus(sim: Simulator): string | undefined {
+  const cluster = loseTwoOfThree(sim, false);
+  if (nodeAt(cluster, 0).forgotten[0]?.outcome !== 'done') return 'the census does not come about';
+  return cluster.violation?.message;
+}
+
 /** Peers make addresses static, and some of their calls succeed. Those addresses must be static everywhere in the end. */
 function checkStaticCalls(
   sim: Simulator,
@@ -332,6 +367,8 @@ export const rangeSituations = {
   crowdStaysAway,
   fewJoin,
   removedWhileStopped,
+  statementLostInCensus,
+  statementKeptInCensus,
   poolSetAtOnce,
   poolSetInPartition,
   restoredAfterReturn,

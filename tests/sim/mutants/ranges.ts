@@ -124,14 +124,17 @@ export const ranges: readonly Mutant[] = [
     "return { kind: 'reused', departed, current };",
     "return { kind: 'unique', member: current[0] as MemberId };",
   ),
-  mainMixMutant(
-    'crash',
-    'listSkipsPeer',
-    'a list leaves out the ranges of one peer',
-    'ranges/list.ts',
-    '    .inForce()\n    .flatMap(',
-    '    .inForce()\n    .slice(1)\n    .flatMap(',
-  ),
+  {
+    name: 'listSkipsPeer',
+    says: 'a list leaves out the ranges of one peer',
+    // The simulator throws if a list and its watcher differ, so both must be wrong for a checker to see it.
+    patches: ['ranges/list.ts', 'ranges/listChanges.ts'].map((file) => ({
+      file,
+      search: '.inForce()',
+      replace: '.inForce().slice(1)',
+    })),
+    mainMixWith: ['ranges', 'crash'],
+  },
   situationMutant(
     'removedWhileStopped',
     'plainRemoveFrees',
@@ -241,7 +244,7 @@ export const ranges: readonly Mutant[] = [
     'rangeLosesMark',
     'a chosen block loses its mark although the program keeps it',
     'cluster/supply/offlineRecord.ts',
-    'block.prefix)) return !isYielded(turn, block);',
-    'block.prefix)) return false;',
+    'doubtful.every(isMarkable) ? blocks',
+    'doubtful.every(isMarkable) ? doubtful',
   ),
 ];

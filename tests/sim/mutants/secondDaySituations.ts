@@ -129,6 +129,21 @@ function reinstalledInFullPool(sim: Simulator, seed = 7): string | undefined {
   return undefined;
 }
 
+/** A reinstalled host is destroyed before it has ended its former peer's pins, and an operator frees its ranges. */
+function replacementDestroyed(sim: Simulator): string | undefined {
+  const cluster = setUp(sim, 7, 5);
+  const [operator, lost] = [nodeAt(cluster, 0), nodeAt(cluster, 4)];
+  const host = reinstall(sim, lost);
+  waitUntil(cluster, 5 * minute, () => host.disk.offline?.pinned !== undefined);
+  sim.bury(host, 'die');
+  wait(cluster, 5 * minute);
+  const pinners = operator.replica?.pins.inForce().map(({ member }) => member);
+  if (!pinners?.includes(lost.member)) return 'the unfinished replacement does not come about';
+  sim.tellForget(operator, host.member, true);
+  wait(cluster, minute);
+  return cluster.violation?.message;
+}
+
 /**
  * Guardians reclaim the reserve of a peer that is off. Meanwhile one of the peers is reverted to a snapshot. The others must
  * get all free blocks, and no `no-space` before the last.
@@ -187,6 +202,7 @@ export const secondDaySituations = {
   refusedNewcomer,
   newcomerStandsDown,
   reinstalledInFullPool,
+  replacementDestroyed,
   reclaimedAcrossSnapshot,
   donorWithoutQuorum,
 };

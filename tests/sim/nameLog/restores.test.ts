@@ -116,6 +116,56 @@ describe('a replica whose database was copied or moved', () => {
     },
   );
 
+  it('keeps its vote until it has suspended allocation (seed 1900272 of the main mix)', () => {
+    const { world, a, b, c, allocate } = cluster(3);
+    const backups = [b, c].map((machine) => [machine, new Map(machine.disk)] as const);
+    a.crash();
+    expect(allocate(b, 'x')).toBe('10.0.0.2');
+    b.crash();
+    c.crash();
+    world.run(100);
+    for (const [machine, backup] of backups) machine.restore(backup, 'files');
+    // The copies cannot lead, and their calls do not reach the leader.
+    const transmit = world.transmit.bind(world);
+    world.transmit = (from, to, bytes) => {
+      const isLost = ['prepare', 'forward'].includes(decodeMessage(bytes)?.type ?? '');
+      if (!isLost || (from !== b && from !== c)) transmit(from, to, bytes);
+    };
+    a.start();
+    world.join();
+    world.join();
+    world.run(10_000);
+    b.crash();
+    c.crash();
+    world.run(5000);
+    expect(allocate(a, 'y')).toBe('no answer');
+    world.transmit = transmit;
+    b.start();
+    expect(allocate(a, 'y')).toBe('unverified');
+  });
+
+  it('makes a census suspend allocation, because its new voters may not need the copy', () => {
+    const { world, a, b, allocate, remove } = cluster(2);
+    const backup = new Map(b.disk);
+    const [c, d] = [world.join(), world.join()];
+    world.isolate(a, b);
+    expect(allocate(a, 'x')).toBe('10.0.0.2');
+    remove('gone', a);
+    b.crash();
+    world.run(100);
+    b.restore(backup, 'files');
+    world.cuts.clear();
+    const transmit = world.transmit.bind(world);
+    world.transmit = (from, to, bytes) => {
+      const isLost = ['prepare', 'forward'].includes(decodeMessage(bytes)?.type ?? '');
+      if (!isLost || from !== b) transmit(from, to, bytes);
+    };
+    expect(world.run(20_000, () => d.status()?.voters.length === 3)).toBe(true);
+    b.crash();
+    world.run(5000);
+    expect(allocate(c, 'y')).toBe('unverified');
+  });
+
   it('answers no call until the only peer that has its lost entries is back', () => {
     const { world, a, b, c, allocate } = cluster(3);
     const backup = new Map(b.disk);

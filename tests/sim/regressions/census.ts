@@ -338,4 +338,40 @@ export const census: readonly Regression[] = [
     ],
     test: ['cluster/checkpoints/forgotten.test.ts', '(the node has an earlier checkpoint: false)'],
   },
+  {
+    name: 'abandonedGrantUnadvised',
+    says: 'no node advises a census for a grant that its force-forgotten donor did not take back (seed 1700211)',
+    patches: [
+      {
+        file: 'cluster/census/conditions.ts',
+        search: 'if (hasAbandonedGrant(turn, member)) return true;',
+        replace: '',
+      },
+    ],
+    situation: 'donorLostInTakeBack',
+  },
+  {
+    name: 'abandonedGrantInCheckpoint',
+    says: 'that advice ends once a checkpoint has dropped the record that names the donor (seed 1700211)',
+    patches: [
+      {
+        file: 'cluster/census/conditions.ts',
+        search: 'if (isDonorUnknown && ',
+        replace: 'if (false && ',
+      },
+    ],
+    situation: 'donorLostBeforeCheckpoint',
+  },
+  {
+    name: 'abandonedGrantDiscountedTwice',
+    says: 'S3 subtracts a grant between two force-forgotten members twice, and reports that no member owns the block',
+    patches: [
+      {
+        file: 'testing/checkers/ownerCounts.ts',
+        search: 'Math.max(1, (this.counts[block] ?? 0) - 1)',
+        replace: '(this.counts[block] ?? 0) - 1',
+      },
+    ],
+    situation: 'donorLostInTakeBack',
+  },
 ];

@@ -200,4 +200,16 @@ export const checkpoints: readonly Regression[] = [
     ],
     test: ['cluster/checkpoints/checkpoints.test.ts', 'a member has joined since'],
   },
+  {
+    name: 'noProposerWithoutGuardians',
+    says: 'no member proposes a checkpoint once forgotten guardians have left each of them without a quorum',
+    patches: [
+      {
+        file: 'cluster/checkpoints/vote.ts',
+        search: '|| mayBeCutOff(turn)',
+        replace: '|| !hasOwnQuorum(state)',
+      },
+    ],
+    test: ['cluster/checkpoints/checkpoints.test.ts', 'left every member without a quorum'],
+  },
 ];

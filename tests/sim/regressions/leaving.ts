@@ -129,13 +129,23 @@ export const leaving: readonly Regression[] = [
   {
     name: 'leaverAwaitsOwnSeal',
     says: 'a node that restarted before it stored its seal never ends its leave once its guardians have left',
-    patches: [
-      { file: 'cluster/leaving/leave.ts', search: 'isSealed && !state.booted', replace: 'false' },
-    ],
+    patches: [{ file: 'cluster/leaving/leave.ts', search: 'isSealed && ', replace: 'false && ' }],
     test: [
       'cluster/leaving/leave.test.ts',
       'a leave completes after a restart even if only the replicated set proves its seal',
     ],
+  },
+  {
+    name: 'forgottenLeaverAwaitsWrites',
+    says: 'a leaving node that was forgotten waits forever for its own writes once its guardians have left',
+    patches: [
+      {
+        file: 'cluster/leaving/leave.ts',
+        search: 'isSealed && ',
+        replace: 'isSealed && !state.booted && ',
+      },
+    ],
+    test: ['cluster/leaving/leave.test.ts', 'although its own writes have no quorum'],
   },
   {
     name: 'retiredLeftRunning',
@@ -148,6 +158,14 @@ export const leaving: readonly Regression[] = [
       },
     ],
     situation: 'owedAndLeftOn',
+  },
+  {
+    name: 'reclaimOutlivesGuardians',
+    says: 'a reclaim is never collected once its owner stores its register alone',
+    patches: [
+      { file: 'cluster/recovery/servingOwn.ts', search: '!isSoleGuardian', replace: 'true' },
+    ],
+    situation: 'leavesBesideOpenReclaim',
   },
   {
     name: 'wipedRefusesGrants',

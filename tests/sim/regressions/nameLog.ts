@@ -9,6 +9,8 @@ export const nameLog: readonly Regression[] = [
   mutantNamed('logLongerWins'),
   mutantNamed('logTakesAnySnapshot'),
   mutantNamed('logLeaveBlocked'),
+  mutantNamed('logVotersOvertakeSuspension'),
+  mutantNamed('logCensusOvertakesSuspension'),
   {
     name: 'logMissesCensus',
     says: 'a forgotten voter that outlives all other members allocates from its outdated table',

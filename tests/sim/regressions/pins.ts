@@ -34,4 +34,16 @@ export const pins: readonly Regression[] = [
     ],
     situation: 'pinUndoneByCensus',
   },
+  {
+    name: 'surplusOfflineBlockStopsAll',
+    says: 'a cut-off node stops allocating once one of its static offline blocks is no longer static',
+    patches: [
+      {
+        file: 'cluster/supply/offlineUse.ts',
+        search: 'new Set(usable.map(',
+        replace: 'new Set(blocks.map(',
+      },
+    ],
+    situation: 'staticEndsWhileOffline',
+  },
 ];

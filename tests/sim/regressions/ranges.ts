@@ -75,6 +75,16 @@ export const ranges: readonly Regression[] = [
   },
   {
     ...mutant(
+      'namedRangeLiftsStatic',
+      'a host allocates from the static part of a range that it names',
+      'pool/namedRanges.ts',
+      'withoutSpans([range], statics).length === 0',
+      'true',
+    ),
+    situation: 'namedStaticRanges',
+  },
+  {
+    ...mutant(
       'rangeForOfflineBlock',
       'a host opens a second range only to have an offline block',
       'cluster/supply/plan.ts',
@@ -92,5 +102,45 @@ export const ranges: readonly Regression[] = [
       'return problem;',
     ),
     test: ['testing/checkers/restoredReturn.test.ts', 'seed 62828186'],
+  },
+  {
+    ...mutant(
+      'lostRangeReported',
+      'S24 reports a range whose statement only force-forgotten members stored (seed 1700257)',
+      'testing/checkers/pins.ts',
+      'if (isLost) this.lost.add(key);',
+      '',
+    ),
+    situation: 'statementLostInCensus',
+  },
+  {
+    ...mutant(
+      'storedRangeReusedAfterCensus',
+      'an heir frees the range of a force-forgotten peer although it has the statement, which that exemption must not hide',
+      'cluster/blocks/pinned.ts',
+      'subtract(prefixOf(prefix), pinsOfOthers(turn, pool))',
+      'subtract(prefixOf(prefix), [])',
+    ),
+    situation: 'statementKeptInCensus',
+  },
+  {
+    ...mutant(
+      'unusableRangeWanted',
+      'a host forever lacks an offline block, because it counts a named range without a usable address',
+      'cluster/supply/offlineCount.ts',
+      '?.usable !== 0',
+      ' !== undefined',
+    ),
+    situation: 'namedRangeWithheld',
+  },
+  {
+    ...mutant(
+      'replacedPinReported',
+      'S24 counts the pin of a replaced peer, although an operator has freed the range of its replacement',
+      'testing/checkers/pins.ts',
+      'if (isPinnedByReplacement(pinner, block)) continue;',
+      '',
+    ),
+    situation: 'replacementDestroyed',
   },
 ];

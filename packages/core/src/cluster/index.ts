@@ -15,6 +15,7 @@ export {
   isStaticBlock,
   isWithdrawingForLeave,
   isWritingDurable,
+  keepsRanges,
   mayChangeDurable,
   openRangesOf,
   ownRanges,

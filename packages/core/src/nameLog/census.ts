@@ -3,6 +3,7 @@
  * together replace the voters for one entry. If that may lose a decided change, the entry suspends automatic allocation.
  */
 import type { MemberId } from '../crypto/types.ts';
+import { isSuspensionDue } from './confirmation.ts';
 import { maxVoters } from './limits.ts';
 import { type Electorate, type Replica, reachablePeer } from './replica.ts';
 import { isRolledBack } from './rollback.ts';
@@ -59,6 +60,7 @@ export function censusRows(
     isMajorityLost(replica, table.voters) ||
     isMajorityLost(replica, votersIn(inheritedRows) ?? []) ||
     mayHaveMissedCensus(replica) ||
+    isSuspensionDue(replica) ||
     (head.at.index === 0 && replica.view.isCreatorGone);
   const stayingVoters = electorate.voters.filter(
     ({ member }) => !reachablePeer(replica, member)?.isLeaving,

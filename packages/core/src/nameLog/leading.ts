@@ -1,6 +1,7 @@
 /** The leader's work. It proposes an entry only after the previous one is decided, and batches what arrives meanwhile. */
 import { executeBatches } from './batches.ts';
 import { checkEntry } from './checkEntry.ts';
+import { isSuspensionDue } from './confirmation.ts';
 import { retryIntervalMs } from './limits.ts';
 import { followers, type Leader, type Replica, send, stepDown } from './replica.ts';
 import type { Entry, Row } from './rows.ts';
@@ -44,6 +45,9 @@ export function propose(replica: Replica, leader: Leader, entry: Entry): void {
 
 function nextRows(replica: Replica, leader: Leader): readonly Row[] {
   const index = replica.storage.head.at.index + 1;
+  // New voters could form a majority without the replica that knows of lost changes, so its suspension comes first.
+  if (isSuspensionDue(replica) && !replica.storage.table.isUnverified)
+    return executeBatches(replica, leader);
   const voters = nextVoters(replica, leader);
   if (voters === undefined) return executeBatches(replica, leader);
   // A voter may have failed while the log slept, so the new list could lack a majority.

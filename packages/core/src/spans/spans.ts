@@ -117,5 +117,5 @@ export function prefixesOf({ family, first, last }: Span): readonly Prefix[] {
 
 /** Splits a list that a user wrote into its items, at spaces, commas and semicolons. */
 export function splitList(text: string): readonly string[] {
-  return text.replace(/\s*[-–]\s*/g, '-').split(/[\s,;]+/);
+  return text.replace(/\s*[-\u2013]\s*/g, '-').split(/[\s,;]+/);
 }

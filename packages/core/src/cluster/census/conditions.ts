@@ -1,6 +1,7 @@
 /** The conditions of a census: when an operator may order one, who must answer it, and how long it may take. */
 
 import type { MemberId } from '../../crypto/types.ts';
+import { recordId } from '../../entries/idsAndSignatures.ts';
 import { type GiveUpOrder, isGiveUpOrdered } from '../../entries/order.ts';
 import { quorumOf } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
@@ -119,6 +120,7 @@ export function hasSpaceNeedingCensus(
   const heir = registers.overridden.get(member)?.heir;
   if (heir !== undefined) return registers.isGone(heir) || !seemsAlive(turn, heir);
   if (hasGrantToRetired(turn, member)) return true;
+  if (hasAbandonedGrant(turn, member)) return true;
   const { pauseMs = 0 } = state.recoveries.get(member) ?? state.forwardedRequests.get(member) ?? {};
   const isStalled = pauseMs >= maxBackoffMs(turn) || hasRecoveryFailed(state, member);
   return isStalled || !seemsToHaveQuorum(turn, member);
@@ -135,6 +137,25 @@ function hasGrantToRetired({ state, env }: NodeContext, donor: MemberId): boolea
     ({ to, record: { body } }) =>
       isRetired(replica, to) && replica.view.lookup(body.pool, body.prefix)?.owner === donor,
   );
+}
+
+/**
+ * True if the view assigns a departed member space that its register never accepted, and no donor will take it back. A
+ * donor publishes the grant first and the take-back later, and may be force-forgotten in between.
+ */
+function hasAbandonedGrant({ state, env }: NodeContext, recipient: MemberId): boolean {
+  const { replica } = env;
+  const estate = latestAcceptor(state, recipient)?.record.accepted?.cell.value;
+  if (!estate?.sealed || estate.outbox.length > 0) return false;
+  const pieces = [...replica.view.ownedBy(recipient)];
+  // A checkpoint drops the donor's name. It seldom falls between the two records, so such a grant counts as abandoned.
+  const isDonorUnknown = pieces.some((piece) => replica.view.isOld(piece));
+  if (isDonorUnknown && replica.checkpoint?.base.ended.has(recipient)) return true;
+  const records = new Set(pieces.map(({ record }) => record));
+  return [...replica.registers.overridden.keys()]
+    .flatMap((donor) => replica.recordsBy(donor))
+    .map((id) => replica.get(id))
+    .some((entry) => entry?.type === 'ownership' && records.has(recordId(entry.body)));
 }
 
 /** True once recovery through the member's guardians has failed here, or a census has ended that recovery. */

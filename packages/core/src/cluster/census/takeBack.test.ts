@@ -7,6 +7,7 @@ import { TestCluster } from '../reducer/testCluster.ts';
 import { founder, network, pool } from '../reducer/testEntries.ts';
 import { sliceOf } from '../state/index.ts';
 import { queueIntent } from '../writes/index.ts';
+import { hasSpaceNeedingCensus } from './conditions.ts';
 
 /** The founder has granted a block to `e`, which died before it accepted and is now forgotten. */
 function withPendingGrant() {
@@ -63,4 +64,11 @@ it('a donor publishes no take-back while it is barring the recipient', () => {
   queueIntent(turn, { kind: 'change', change: { kind: 'shut', member: 'e' } });
   checkGuardedRegisters(turn);
   expect(turn.state.queue.map(({ kind }) => kind)).toEqual(['change']);
+});
+
+it('no node advises a census for a published grant while its donor can take it back', () => {
+  const { cluster, shown, until } = withPendingGrant();
+  until(() => shown()?.owner === 'e');
+  for (const member of [founder, ...'bcd'])
+    expect(hasSpaceNeedingCensus(cluster.node(member).turn(), 'e')).toBe(false);
 });

@@ -17,7 +17,8 @@ import { encodeVector } from '../../replica/wire.ts';
 import { quarantine } from '../blocks/index.ts';
 import { alarmsOf, remediesOf, waitingOf } from '../reducer/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
-import { announcements, network } from '../reducer/testEntries.ts';
+import { announcements, network, sealProof } from '../reducer/testEntries.ts';
+import { hasOwnQuorum } from '../register/index.ts';
 import { checkpointState } from './state.ts';
 import { checkpointStatus } from './status.ts';
 import { mayVote } from './vote.ts';
@@ -89,6 +90,20 @@ describe('a checkpoint', () => {
     expect(replica.view.canonicalBytes()).toEqual(view);
     expect(new Set(five.map((member) => cluster.node(member).replica.mark())).size).toBe(1);
     expect(five.flatMap((member) => cluster.node(member).alarms)).toEqual([]);
+  });
+
+  it('is made although forgotten guardians have left every member without a quorum', () => {
+    const cluster = upgraded(five);
+    const remaining = [...'abc'];
+    age(cluster);
+    cluster.down('d', 'e');
+    for (const member of remaining)
+      cluster.node(member).receiveGossip(sealProof('d'), sealProof('e'));
+    age(cluster);
+    expect(remaining.filter((member) => hasOwnQuorum(cluster.node(member).turn().state))).toEqual(
+      [],
+    );
+    expect(generations(cluster, remaining)).toEqual([2, 2, 2]);
   });
 
   it("needs a majority of the previous checkpoint's voters, unless too few of them are still members", () => {

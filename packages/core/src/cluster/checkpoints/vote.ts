@@ -300,6 +300,15 @@ function publishSupport(turn: Turn, choice: ProposalRef, cut: readonly SignedEnt
   return publish(turn, [...cut, signSupport(env.signer, state.network, choice)]);
 }
 
+/**
+ * True if this node misses both a quorum of its guardians and some member. Missing guardians alone are no sign of a
+ * partition: they may have been forgotten, and that can happen to all remaining members at once.
+ */
+function mayBeCutOff(turn: Turn): boolean {
+  if (hasOwnQuorum(turn.state)) return false;
+  return !currentMembers(turn).every((member) => seemsAlive(turn, member));
+}
+
 /** Proposes a checkpoint in round `round + 1` if it is this node's turn. Returns the time of the next check. */
 function proposeIfDue(
   turn: Turn,
@@ -318,7 +327,7 @@ function proposeIfDue(
   // not answer a new round either.
   if (hasAnswered(state.member) && !isQuorum(turn, voters, hasAnswered))
     return cancelProposalTurn(turn);
-  if (!isCheckpointDue(turn) || !hasOwnQuorum(state)) return cancelProposalTurn(turn);
+  if (!isCheckpointDue(turn) || mayBeCutOff(turn)) return cancelProposalTurn(turn);
   if (!isQuorum(turn, voters, (member) => seemsAlive(turn, member)))
     return cancelProposalTurn(turn);
   const generation = (env.replica.checkpoint?.generation ?? 0) + 1;

@@ -212,3 +212,19 @@ it('a leave completes after a restart even if only the replicated set proves its
   for (let second = 0; second < 10; second += 1) node.advance(1_000);
   expect(node.turn().state).toMatchObject({ booted: false, hasLeft: true });
 });
+
+it('a leave completes once the replicated set proves its seal, although its own writes have no quorum', () => {
+  const cluster = new TestCluster([founder, ...'bcde']);
+  const leaver = cluster.node('b');
+  for (const other of [founder, ...'cde']) cluster.down(other);
+  cluster.apply('b', { type: 'leave' });
+  for (const { prefix, use } of leaver.estate.holdings) {
+    if (use === 'committed') cluster.apply('b', { type: 'withdrawn', pool: pool.name, prefix });
+  }
+  cluster.advance(10_000);
+  expect(leaver.turn().state.hasLeft).toBe(false);
+  // The others have forgotten it, and no longer need it as a guardian.
+  leaver.receiveGossip(...[founder, ...'bcde'].map(sealProof));
+  cluster.advance(60_000);
+  expect(leaver.turn().state).toMatchObject({ booted: true, quarantined: false, hasLeft: true });
+});

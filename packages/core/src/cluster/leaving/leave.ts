@@ -43,9 +43,9 @@ export function advanceLeave(turn: Turn): void {
   // A retired node has nothing left to do: its guardians have deleted its register, and all members ignore it.
   if (isRetired(turn.env.replica, state.member)) return endLeaving(turn);
   // Check the replicated set too. It may prove a seal that this node never stored, and cannot read from its guardians
-  // because they have left.
+  // because they have left. Its pending writes then never end, and no longer matter.
   const isSealed = turn.env.replica.registers.isGone(state.member);
-  if (isSealed && !state.booted && !hasBlocks(state)) return finishAfterSeal(turn);
+  if (isSealed && !hasBlocks(state)) return finishAfterSeal(turn);
   // Continue without a boot if an earlier start sealed the register. This start then never boots, but it must still
   // finish the leave in `finishAfterSeal`.
   if (!state.booted && !(state.register.isRead && estateOf(state).sealed)) return;

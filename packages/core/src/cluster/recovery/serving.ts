@@ -21,6 +21,7 @@ import {
 } from './forgetProblems.ts';
 import { noteKnownStarts } from './knownStarts.ts';
 import { type RegisterRead, withCertificate } from './ownTransfers.ts';
+import { serveOwnRegister } from './servingOwn.ts';
 import { buildAckChange } from './settleGrants.ts';
 
 /** Handles a forwarded request about a register that this node guards. */
@@ -32,7 +33,7 @@ export function onForwardedRequest(
   const { state, env } = turn;
   const answer = (result: ErrandResult): void =>
     send(turn, from, { type: 'errandDone', owner, result });
-  if (owner === state.member) return answer(ownSealedEstateResult(turn));
+  if (owner === state.member) return answer(serveOwnRegister(turn, from, errand));
   const record = currentAcceptor(turn, owner)?.record;
   const isGuardian =
     record !== undefined && isSelfGuardian(state, record.set) && !isBarredByCensus(state, owner);
@@ -82,20 +83,6 @@ function scheduleRead(turn: Turn, from: MemberId, owner: MemberId, accepted: num
   recovery.askers.set(from, accepted);
   const soonMs = env.nowMs + state.tuning.registerMs;
   if (recovery.nextAtMs !== undefined) recovery.nextAtMs = Math.min(recovery.nextAtMs, soonMs);
-}
-
-/**
- * Returns this node's own sealed estate with its votes, for a donor that asks which grants it accepted. If the register
- * never had other guardians, no other member can answer.
- */
-function ownSealedEstateResult({ state }: Turn): ErrandResult {
-  const { proven } = state.register;
-  if (proven?.decided.cell.value.sealed !== true) {
-    return { outcome: 'failed', message: `${state.member} has not left or been forgotten` };
-  }
-  const { epoch, decided } = proven;
-  const { ballot, cell, votes = [] } = decided;
-  return { outcome: 'read', epoch, ballot, cell, votes };
 }
 
 /**

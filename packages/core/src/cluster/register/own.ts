@@ -57,6 +57,7 @@ import { requeueIntents } from '../writes/index.ts';
 import { adoptDecidedProposal, adoptReadValue } from './adopt.ts';
 import { recordCloneReport } from './clones.ts';
 import { excludeUnreadyCandidates, recordVotingStatus } from './nonVoting.ts';
+import { storesRegisterAlone } from './quorum.ts';
 
 /** A failed reconfiguration is retried after this long, and sooner during a drain. Milliseconds. */
 const reconfigureRetryMs = 5_000;
@@ -105,16 +106,17 @@ export function readOwnRegister(turn: Turn): void {
 }
 
 /**
- * True if a member reclaimed reserve from this node while it was cut off, did not accept it, and has departed or is
- * being force-forgotten. Recovering that space needs the votes of this node's guardians, which alone prove the reclaim.
+ * True if a member reclaimed reserve from this node while it was cut off, and only this node can still finish that: the
+ * member has departed or is being force-forgotten, or no other guardian is left. Only votes prove the reclaim.
  */
 function hasUnacceptedReclaim(turn: Turn): boolean {
   const { registers } = turn.env.replica;
   const censusOwners = turn.state.censuses.answered?.of.owners ?? [];
-  const isLost = (member: MemberId): boolean =>
-    registers.isGone(member) || censusOwners.includes(member);
+  const cannotCollect = (member: MemberId): boolean =>
+    registers.isGone(member) || censusOwners.includes(member) || storesRegisterAlone(turn.state);
   return estateOf(turn.state).outbox.some(
-    ({ to, record }) => !isCompleteRecord(record) && isLost(to) && !isInReplica(turn, record),
+    ({ to, record }) =>
+      !isCompleteRecord(record) && cannotCollect(to) && !isInReplica(turn, record),
   );
 }
 

@@ -46,7 +46,11 @@ export function wantedOfflineBlockCount(state: NodeState, name: string): number 
   );
   // No other node can get a range, so each qualifies, even in a small pool. No range opens only to be an offline block.
   if (keepsRanges(state, pool)) {
-    const ranges = [...offlineBlocks.map(({ prefix }) => prefix), ...openRangesOf(state, pool)];
+    // A named range stays open even if it has no usable address, but cannot be an offline block then.
+    const usableRanges = openRangesOf(state, pool).filter(
+      (prefix) => state.blocks.get(blockKey(name, prefix))?.usable !== 0,
+    );
+    const ranges = [...offlineBlocks.map(({ prefix }) => prefix), ...usableRanges];
     return Math.min(count, new Set(ranges).size);
   }
   if (!isFitted) return count;

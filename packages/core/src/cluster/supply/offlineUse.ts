@@ -71,12 +71,18 @@ export function offlineValidity(
 }
 
 /** Returns the stored offline blocks that this node may still use, as far as it knows. */
-export function offlineBlocksOf(state: NodeState, env: Pick<Env, 'replica'>): readonly Piece[] {
+function usableOfflineBlocks(state: NodeState, env: Pick<Env, 'replica'>): readonly Piece[] {
   const { stored, chosen, count = 0 } = state.offline ?? {};
   if (stored === undefined || count === 0 || state.isLeaving) return [];
-  const owned = usableEstate({ state, env }, 'own');
-  const blocks = openInEstate(owned, stored.blocks);
-  if (chosen) return blocksAmong(blocks, chosen);
+  const blocks = openInEstate(usableEstate({ state, env }, 'own'), stored.blocks);
+  return chosen ? blocksAmong(blocks, chosen) : blocks;
+}
+
+/** Returns the usable offline blocks that this node's zone and its configured number allow it to open. */
+export function offlineBlocksOf(state: NodeState, env: Pick<Env, 'replica'>): readonly Piece[] {
+  const { chosen, count = 0 } = state.offline ?? {};
+  const blocks = usableOfflineBlocks(state, env);
+  if (chosen) return blocks;
   const servedPools = [...state.pools.keys()].filter((name) => !isOutsideZone(state, name));
   return servedPools.flatMap((name) => {
     const poolBlocks = blocks.filter(({ pool }) => pool === name);
@@ -161,10 +167,11 @@ export function lacksPeersToConfirm(state: NodeState): boolean {
 function openOfflineBlocks(turn: Turn): boolean {
   const { state, env } = turn;
   const { pinned } = state.offline?.stored ?? {};
-  const blocks = offlineBlocksOf(state, env).filter(
-    (block) => pinned === undefined || listsBlock(pinned, block),
-  );
-  const keys = new Set(blocks.map(({ pool, prefix }) => blockKey(pool, prefix)));
+  const isAllowed = (block: Piece): boolean => pinned === undefined || listsBlock(pinned, block);
+  const blocks = offlineBlocksOf(state, env).filter(isAllowed);
+  // A change of a pool can leave more blocks open than the configured number. The same time applies to all of them.
+  const usable = usableOfflineBlocks(state, env).filter(isAllowed);
+  const keys = new Set(usable.map(({ pool, prefix }) => blockKey(pool, prefix)));
   const foundBlockKeys = (): readonly string[] =>
     [...state.blocks].flatMap(([key, { phase }]) => (phase === 'found' ? [key] : []));
   if (!foundBlockKeys().every((key) => keys.has(key))) return false;

@@ -23,7 +23,7 @@ import { safeHandover } from './handedOver.ts';
 import { liveOnce } from './liveOnce.ts';
 import { noFencedAllocation } from './notFenced.ts';
 import { blockTimeoutMs, noStarvedNode, recoveryGraceMs } from './notStarved.ts';
-import { mayOpenOfflineBlocks } from './offline.ts';
+import { mayOpenOfflineBlocks, offlineBlocksServed } from './offline.ts';
 import { oneOwnerPerBlock } from './ownerCounts.ts';
 import { rangeListsConverge } from './ranges.ts';
 import { ReclaimedBlocks } from './reclaimedBlocks.ts';
@@ -407,4 +407,25 @@ describe('the exemptions of peers are counted', () => {
     expect(mayOpenOfflineBlocks(peer, starting)).toBe(false);
     expect(cluster.excused.get('L7: a peer without a pinned range')).toBe(1);
   });
+});
+
+// Seed 2000265 of the main mix.
+it('L7 gives a node one tick to finish its start once a force-forget has given it a quorum', () => {
+  const checker = offlineBlocksServed();
+  const cluster = new Cluster(7, 5, { checkers: () => [checker], offlineBlocks: 2 });
+  const [survivor, ...lost] = cluster.nodes as [SimNode, ...SimNode[]];
+  cluster.runUntil(120_000);
+  destroyMachines(cluster, lost);
+  survivor.crash('reboot', true);
+  survivor.containers.reboot();
+  survivor.start();
+  cluster.runUntil(cluster.nowMs + 60_000);
+  const { register, offline } = survivor.state as NodeState;
+  Object.assign(survivor.state as NodeState, {
+    needsConfirmation: false,
+    register: { ...register, proposing: undefined },
+    offline: { ...offline, untilMs: 0 },
+  });
+  const tick = () => checker.stepped?.(survivor, { type: 'tick' });
+  expect([tick(), tick()]).toEqual([undefined, expect.stringContaining('does not open')]);
 });

@@ -4,7 +4,7 @@ import { allowedEstate, isStaticBlock } from '../../cluster/blocks/index.ts';
 import { areBlocksConfirmed, phaseOf } from '../../cluster/index.ts';
 import { isIsolated } from '../../cluster/register/index.ts';
 import { listsBlock, type NodeState } from '../../cluster/state/index.ts';
-import { wantedOfflineBlockCount } from '../../cluster/supply/index.ts';
+import { lacksPeersToConfirm, wantedOfflineBlockCount } from '../../cluster/supply/index.ts';
 import { ofUse } from '../../estate/index.ts';
 import type { Checker, Limit, Machine } from '../contract/index.ts';
 import { wallMsOf } from '../machine/index.ts';
@@ -99,6 +99,8 @@ const maxTicksToOpenBlocks = 30;
 /** Checks starts on an empty run directory, and each node's offline blocks at the end of the run. */
 export function offlineBlocksServed(): Checker {
   const ticks = new Map<Machine, number>();
+  /** The nodes that lacked a quorum at their last tick. */
+  const cutOffNodes = new Set<Machine>();
   return {
     invariant: 'L7',
     says: 'a node keeps its offline blocks, and allocates from them after a reboot while it is cut off',
@@ -114,6 +116,10 @@ export function offlineBlocksServed(): Checker {
       ticks.set(node, node.disk.isFull ? 0 : count + 1);
       if (node.disk.isFull && phaseOf(state, 2) !== 'isolated' && mayOpenOfflineBlocks(node, state))
         node.cluster.excuse('L7', 'a full disk');
+      const wasCutOff = cutOffNodes.delete(node);
+      if (lacksPeersToConfirm(state)) cutOffNodes.add(node);
+      // A force-forget gives a node its quorum without a connection. The node then has one tick to finish its start.
+      else if (wasCutOff) return undefined;
       if (count < maxTicksToOpenBlocks - 1) return undefined;
       if (!mayOpenOfflineBlocks(node, state)) {
         // A node that becomes entitled later, as when its clock is set, needs one tick to publish the blocks.

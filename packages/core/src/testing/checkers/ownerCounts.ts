@@ -162,7 +162,8 @@ class BlockOwnerCounts {
           if (!doublyOwned.has(block) || givenUp.has(member, block)) continue;
           if (!isCensus) cluster.excuse('S3', 'space of a force-forgotten member');
           givenUp.take(member, block);
-          this.counts[block] = (this.counts[block] ?? 0) - 1;
+          // The heir has the block. A grant between two force-forgotten members is listed for both, but was counted once.
+          this.counts[block] = Math.max(1, (this.counts[block] ?? 0) - 1);
         }
       }
     }

@@ -2,7 +2,7 @@
 import type { Input } from '../../cluster/contract/index.ts';
 import type { Holding } from '../../estate/index.ts';
 import type { Checker, Limit, Machine } from '../contract/index.ts';
-import { changedHoldings, excusesDoubleGrant, isWrittenOff } from '../truth/index.ts';
+import { changedHoldings, excusesDoubleGrant, isRemoved, isWrittenOff } from '../truth/index.ts';
 import { ForgetNowCommands } from './forgetNowCommands.ts';
 
 /** The numbers of the blocks that a machine's disk pins, except those that only a peer's restored disk lists. */
@@ -85,10 +85,69 @@ class UndonePins {
   }
 }
 
+/** The numbers of the blocks in the pinner's latest statement, as this machine has it. */
+function statedBlocks({ cluster, replica }: Machine, pinner: Machine): readonly number[] {
+  return cluster.givenUp.blocksOf(replica?.pins.of(pinner.member)?.blocks ?? []);
+}
+
+/** Tracks the ranges whose statements a census has lost. Only a quorum of a peer's guardians must store them. */
+class LostRanges {
+  /** For each peer and each block of its statement, the members that have confirmed it. */
+  private readonly confirmers = new Map<Machine, ReadonlyMap<number, ReadonlySet<string>>>();
+  private readonly lost = new Set<string>();
+
+  stepped(peer: Machine, input: Input): void {
+    if (peer.program === undefined || input.type !== 'message') return;
+    const { message, from } = input;
+    if (message.type !== 'pinsStored' || message.id !== peer.replica?.pins.of(peer.member)?.id)
+      return;
+    const before = this.confirmers.get(peer);
+    const after = statedBlocks(peer, peer).map(
+      (block) => [block, new Set(before?.get(block)).add(from)] as const,
+    );
+    this.confirmers.set(peer, new Map(after));
+  }
+
+  /** True if the peer is off and force-forgotten, `owner` lacks its pin, and every member that confirmed the pin is removed. */
+  covers(owner: Machine, peer: Machine, block: number): boolean {
+    const { cluster, member } = owner;
+    const confirmers = [...(this.confirmers.get(peer)?.get(block) ?? [])];
+    const isLost =
+      peer.program !== undefined &&
+      isWrittenOff(cluster, peer.member) &&
+      !statedBlocks(owner, peer).includes(block) &&
+      confirmers.every((each) => each !== member && isRemoved(cluster, each));
+    const key = `${peer.member} ${block}`;
+    if (isLost) this.lost.add(key);
+    return this.lost.has(key);
+  }
+}
+
+/** True if the peer that replaces `former` on its host pins the block by now. That pin then counts, until an operator ends it. */
+function isPinnedByReplacement(former: Machine, block: number): boolean {
+  return former.cluster.nodes.some(
+    (node) => node.program?.replaces?.former === former.member && pinsOnDisk(node).includes(block),
+  );
+}
+
 /** Checks each change of a register against the pins on the disks of all other members, dead or alive. */
 export function pinsRespected(): Checker {
   const pins = new ActivePins();
   const undonePins = new UndonePins();
+  const lostRanges = new LostRanges();
+  const limitOfGain = (
+    node: Machine,
+    holding: Holding,
+    pinner: Machine,
+    block: number,
+  ): Limit | undefined => {
+    const limit = node.cluster.liars.has(node.member) ? 'a Byzantine member' : limitOfPins(pinner);
+    if (limit !== undefined) return limit;
+    if (undonePins.covers(node, holding, pinner, block))
+      return 'a change that only force-forgotten members knew';
+    if (lostRanges.covers(node, pinner, block)) return 'a range that only removed members stored';
+    return undefined;
+  };
   const checkGain = (node: Machine, holding: Holding): string | undefined => {
     const { cluster, member, name } = node;
     const { from, to } = cluster.space.range(holding.pool, holding.prefix);
@@ -99,10 +158,11 @@ export function pinsRespected(): Checker {
         cluster.excuse('S24', 'offline blocks of a restored disk');
       for (const block of pins.claimedBlocks(pinner)) {
         if (block < from || block >= to || excusesDoubleGrant(cluster, 'S24', block)) continue;
-        const limit = cluster.liars.has(member) ? 'a Byzantine member' : limitOfPins(pinner);
-        if (limit === undefined && !undonePins.covers(node, holding, pinner, block))
+        if (isPinnedByReplacement(pinner, block)) continue;
+        const limit = limitOfGain(node, holding, pinner, block);
+        if (limit === undefined)
           return `${name} may use ${holding.prefix}, in which ${pinner.name} pins a block`;
-        cluster.excuse('S24', limit ?? 'a change that only force-forgotten members knew');
+        cluster.excuse('S24', limit);
       }
     }
     return undefined;
@@ -110,7 +170,10 @@ export function pinsRespected(): Checker {
   return {
     invariant: 'S24',
     says: 'no other member gets a pinned block out of its hold-down',
-    stepped: (node, input) => void pins.stepped(node, input),
+    stepped(node, input) {
+      for (const each of [pins, lostRanges]) each.stepped(node, input);
+      return undefined;
+    },
     register(node, before, after) {
       if (before === undefined) return undefined;
       const { gone, come } = changedHoldings(before, after);

@@ -3,7 +3,7 @@
 import { covers, parseAddress, prefixOf } from '../../address/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import { must } from '../../result.ts';
-import { inSpans, parseSpan } from '../../spans/spans.ts';
+import { inSpans, parseSpan, spanOf, withoutSpans } from '../../spans/spans.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { isSecondPodOfVm } from './handedOver.ts';
 
@@ -59,9 +59,18 @@ function checkRanges(node: Machine, address: number): string | undefined {
   const messagePrefix = `${node.name} allocates ${text}, although it knows that`;
   if (pool.disabled === true) return `${messagePrefix} ${pool.name} is disabled`;
   if (isInSpans(pool.static) && node.containers.isRequested(address)) return undefined;
+  if (isInNamedStaticBlock(node, address, pool)) return undefined;
   if (isInSpans(pool.static)) return `${messagePrefix} it is in the static area of ${pool.name}`;
   if (pool.range === undefined || isInSpans(pool.range)) return undefined;
   return `${messagePrefix} ${pool.name} has only ${pool.range.join(', ')}`;
+}
+
+/** True if the host names the address's block as its range, and that whole block is static. */
+function isInNamedStaticBlock({ state, cluster }: Machine, address: number, pool: Pool): boolean {
+  const block = cluster.space.prefixOf(address >> 8);
+  if (!state?.namedRanges?.includes(block)) return false;
+  const statics = (pool.static ?? []).map((item) => must(parseSpan(item)));
+  return withoutSpans([spanOf(prefixOf(block))], statics).length === 0;
 }
 
 /**

@@ -131,7 +131,10 @@ export function rangesInherited(): Checker {
         if (replaces?.former !== member || !replaces.hasEndedPins) freed.add(member);
       const [host, range] =
         awaited(node.cluster).find(([, each]) => !node.isDead && ranges.includes(each)) ?? [];
-      return host && `${host.name} and ${node.name} both use ${range}`;
+      if (host === undefined) return undefined;
+      const problem = `${host.name} and ${node.name} both use ${range}`;
+      if (!runsDespiteRemoval(node) || !forgetNowCommands.has(node.member)) return problem;
+      return void node.cluster.excuse('S26', 'a running node was forgotten', problem);
     },
   };
 }

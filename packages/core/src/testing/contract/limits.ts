@@ -18,6 +18,7 @@ export const limitNames = [
   'space that was granted twice',
   'space of a force-forgotten member',
   'a change that only force-forgotten members knew',
+  'a range that only removed members stored',
   'offline blocks of a restored disk',
   'a retired node drops its own log',
   'a node admitted by a retired sponsor',
