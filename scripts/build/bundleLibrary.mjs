@@ -3,7 +3,7 @@
 // Usage: bundleLibrary.mjs FOLDER
 
 import { rmSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join, relative, resolve } from 'node:path';
 import { build } from 'esbuild';
 import { root } from '../setup/paths.mjs';
 import { writePackages } from './bundledPackages.mjs';
@@ -25,6 +25,26 @@ const sharedResult = {
   },
 };
 
+/**
+ * esbuild makes a chunk for each combination of `import()` targets that share code, and Node pays for each file. A target
+ * that also imports the entry point, which has been loaded by then, does not divide the entry point's code. The member's
+ * few targets still divide it, because a single chunk takes 4 MB more to parse.
+ */
+const fewFirstChunks = {
+  name: 'few first chunks',
+  setup({ onResolve, onLoad }) {
+    onResolve({ filter: /^\./ }, ({ kind, path, resolveDir }) => {
+      const target = relative(source, resolve(resolveDir, path));
+      if (kind !== 'dynamic-import' || target.startsWith('member/')) return undefined;
+      return { path: target, namespace: 'later' };
+    });
+    onLoad({ filter: /.*/, namespace: 'later' }, ({ path }) => ({
+      contents: `import './index.ts'; export * from './${path}';`,
+      resolveDir: source,
+    }));
+  },
+};
+
 const options = {
   ...commonOptions,
   outdir,
@@ -41,14 +61,19 @@ const options = {
   external: ['yjs', 'ip-num'],
 };
 rmSync(outdir, { recursive: true, force: true });
+const inject = ['realClock.mjs', 'inertChannel.mjs'].map((name) => join(import.meta.dirname, name));
 const library = await build({
   ...options,
-  entryPoints: {
-    index: join(source, 'index.ts'),
-    allocator: join(source, 'containers/allocator/index.ts'),
-  },
+  entryPoints: { index: join(source, 'index.ts') },
   splitting: true,
-  inject: [join(root, 'scripts/build/realClock.mjs'), join(root, 'scripts/build/inertChannel.mjs')],
+  inject,
+  plugins: [fewFirstChunks, ...options.plugins],
+});
+// In a shared chunk, the allocator would load all that the library uses of zod.
+await build({
+  ...options,
+  entryPoints: { allocator: join(source, 'containers/allocator/index.ts') },
+  inject,
 });
 const program = await build({
   ...options,

@@ -3,8 +3,14 @@
 import { existsSync, rmSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
-import { addressOf } from '../support/cni.ts';
-import { createHome, createNode, type TestNode } from '../support/testNode.ts';
+import { addressOf, callCni } from '../support/cni.ts';
+import {
+  createHome,
+  createNode,
+  hedgerowIpam,
+  networkConfig,
+  type TestNode,
+} from '../support/testNode.ts';
 
 const cleanup = createCleanup();
 const home = createHome(cleanup);
@@ -66,4 +72,17 @@ it("join does not object to a live address that the token's own cluster allocate
 it('init accepts the pool once the container has ended', async () => {
   expect(await node.cni('DEL', 'web')).toMatchObject({ ok: true });
   expect(await init('default=10.244.0.0/16')).toMatchObject({ made: true });
+});
+
+it('init and join advise a reboot if only the old tunnel device has an address', async () => {
+  const config = { ...networkConfig(node.place.runDir), name: 'hedgerow-tunnel' };
+  const call = { plugin: hedgerowIpam, containerId: 'tunnel-default', config };
+  const tunnel = addressOf(await callCni({ ...call, verb: 'ADD' }));
+  const refusal = {
+    code: 'live-addresses',
+    message: expect.stringMatching(`^The tunnel device .* has ${tunnel} .* Reboot this machine`),
+    made: false,
+  };
+  expect(await init('default=10.244.0.0/16')).toEqual(refusal);
+  expect(await outcome('join', otherToken)).toEqual(refusal);
 });

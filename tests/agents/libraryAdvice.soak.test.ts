@@ -41,7 +41,9 @@ it('the error for an overlapping pool suggests the setPool() call that grows the
 });
 
 it('the error `unverified` advises import(), whatever text the leader sent', () => {
-  expect(withPublicCode(refuse('unverified', 'any text'))).toMatchObject(advises('import()'));
+  expect(withPublicCode(refuse('unverified', 'any text'))).toMatchObject(
+    advises('import(data, { complete: true })'),
+  );
 });
 
 it('a replica without a quorum names the missing replicas, and mentions no containers or CLI commands', async () => {

@@ -226,7 +226,8 @@ it('unlisted peers join through the list, never found, and keep a listed peer th
   expect(new Set([...before, ...own(replacement)]).size).toBe(4);
   await expect.poll(() => listedNames(replacement)).toEqual(['seed', 'seed', 'x', 'y']);
 
-  must(await replacement.remove(seed.id));
+  // The replacement knows no start of the former seed, so a slow read of the register would refuse its call.
+  must(await x.remove(seed.id));
   await x.close();
   const reopened = await open('x', ofX);
   expect(own(reopened)).toEqual([before[0]]);

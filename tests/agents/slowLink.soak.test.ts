@@ -66,6 +66,6 @@ it('nodes join, get guardians and exchange space at a round trip of 2 s', async 
   for (const attachment of ['two', 'three', 'four', 'five'])
     must(await third.allocate({ pool: 'small', attachment, waitMs: 60_000 }));
 
-  const requested = { pool: 'default', attachment: 'fixed', address: '10.80.3.200' };
-  must(await third.allocate({ ...requested, waitMs: 60_000 }));
+  const fixed = { pool: 'default', attachment: 'fixed', requested: ['10.80.3.200'] };
+  expect(must(await third.allocate({ ...fixed, waitMs: 60_000 })).address).toBe('10.80.3.200');
 });

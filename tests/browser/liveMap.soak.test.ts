@@ -7,6 +7,7 @@ import { alarms, waitingCatalogue } from '@hedgerow/core/internal/diagnostics';
 import { type Agent, type JoinOptions, joinCluster } from '@hedgerow/node-agent';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { emptySnapshot } from '../../packages/node-agent/src/map/history.ts';
 import type { AgentProcess } from '../support/agentProcess.ts';
 import { liveMapUrl, startBrowser } from '../support/browser.ts';
 import { createCleanup } from '../support/cleanup.ts';
@@ -208,15 +209,7 @@ describe.skipIf(requires({ binaries: ['chromium'] }))(
       const notices = Object.fromEntries(
         Object.keys(alarms).map((code) => [code, { kind: 'alarm', code, message: code }]),
       );
-      const start = {
-        pools: {},
-        durablePools: {},
-        pins: {},
-        members: {},
-        pieces: {},
-        blocks: {},
-        notices,
-      };
+      const start = { ...emptySnapshot, notices };
       const past = { start, startMs: Date.now(), nowMs: Date.now(), changes: [] };
       const body = `event: past\ndata: ${JSON.stringify(past)}\n\n`;
       const other = await browser.newPage();

@@ -181,6 +181,9 @@ describe.skipIf(requires({ ...labNeeds, release }))('a Kubernetes cluster', { ti
       const left = 'find /var/lib/hedgerow /etc/cni/net.d -mindepth 1; ls /opt/cni/bin/hedgerow*';
       expect(await lab().node(name).sh(left)).toBe('/opt/cni/bin/hedgerow-ipam');
     }
+    // This node has no pod left, but its tunnel device has an address until a reboot.
+    await lab().powerOff('worker-1');
+    await lab().powerOn('worker-1');
     await lab().sh(page.after('a privileged namespace:'));
     await untilManagerLogs(lab(), 'live-addresses.*late-0');
     // Without a network, containerd cannot end a pod.

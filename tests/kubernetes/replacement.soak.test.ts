@@ -99,7 +99,9 @@ describe.skipIf(requires({ ...labNeeds, release }))("the chart's objects", { tim
   });
 
   it('include the ResourceQuota without which Kubernetes refuses the critical pods', async () => {
-    await eventually(`${kubectl} events | grep 'insufficient quota to match these scopes'`);
+    const critical = `--overrides '{"spec":{"priorityClassName":"system-node-critical"}}'`;
+    const withoutQuota = `kubectl --namespace default run probe --image none ${critical} 2>&1`;
+    await eventually(`{ ${withoutQuota} || true; } | grep 'insufficient quota to match'`);
     await eventually(`${kubectl} get pods --output name | grep hedgerow-manager`);
   });
 

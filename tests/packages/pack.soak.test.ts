@@ -81,7 +81,7 @@ test.each([
 });
 
 test('the agent shares its error class and Yjs with core, and has the licences of what it bundles', () => {
-  const script = `import { RefusalError } from '@hedgerow/core'; import '@hedgerow/core/replica';
+  const script = `import { RefusalError } from '@hedgerow/core'; import '@hedgerow/core/internal/replica';
     import * as agent from '@hedgerow/node-agent'; console.log(agent.RefusalError === RefusalError)`;
   const args = ['--input-type=module', '-e', script];
   const ran = spawnSync(process.execPath, args, { cwd: folder, encoding: 'utf8' });

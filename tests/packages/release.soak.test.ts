@@ -23,7 +23,10 @@ describe.skipIf(requires({ binaries }))('a release', { timeout: commandTimeoutMs
   beforeAll(async () => {
     home = createHome(cleanup);
     repository = await copyRepository(join(home, 'repository'));
-    writeFileSync(join(repository, 'CHANGELOG.md'), '# Changelog\n\n## Unreleased\n\n- Routes.\n');
+    // The other entries stay, because a release refuses a break that they do not announce.
+    const changelog = join(repository, 'CHANGELOG.md');
+    const entries = readFileSync(changelog, 'utf8');
+    writeFileSync(changelog, entries.replace('## Unreleased\n', '$&\n- Routes.\n'));
     await git('commit', '--all', '--message', 'Describe a change');
   });
 

@@ -1,6 +1,6 @@
 // An ext4 file system in an image file. A power cut keeps only what has reached the image, so it loses unsynced writes.
 
-import { chmodSync, mkdirSync, renameSync, rmdirSync, statSync } from 'node:fs';
+import { chmodSync, mkdirSync, renameSync, rmdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Cleanup } from './cleanup.ts';
 import { mustRun } from './run.ts';
@@ -48,6 +48,7 @@ export async function mountLossyDisk(
   };
   mkdirSync(directory, { recursive: true });
   await mustRun('mkfs.ext4', ['-q', '-b', '4096', '-m', '0', image, size]);
+  cleanup.add(image, () => rmSync(image, { force: true }));
   await mount();
   cleanup.add(`mount ${directory}`, unmount);
   rmdirSync(join(directory, 'lost+found'));

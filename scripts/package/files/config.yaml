@@ -109,6 +109,9 @@
 # how long the addresses of a forgotten node are not allocated again (default: 1d)
 #hold-down: time
 
+# another name for hold-down (default: 1d)
+#rest: time
+
 # a checkpoint is due at this many log entries plus one per member, and at least four per member; at most 1000000 (default: 1024)
 #checkpoint-entries: n
 

@@ -59,9 +59,9 @@ export function newPoolAdvice(
   ].join(',');
   const advice = `write a prefix from \`hedgerow pool ls\`, or run \`hedgerow pool add ${definition}\``;
   if (!needsBridgeRouting || hasBlockPerHost) return advice;
-  return range.subnet.family === 4
-    ? `${advice}. To reach other hosts, this bridge then needs proxy ARP, which \`hedgerow doctor\` checks`
-    : `${advice}. To reach other hosts over IPv6, this network must then use ptp instead of bridge`;
+  // The file does not say whether all hosts share its subnet.
+  const need = range.subnet.family === 4 ? 'proxy ARP' : 'ptp instead of bridge';
+  return `${advice}, which all hosts then share through ${need}. For a subnet on each host, add one pool that covers them all, with block=LENGTH,subnet=block`;
 }
 
 /** True if the host is the containers' router. Other main plugins, such as macvlan, attach them to an existing network. */

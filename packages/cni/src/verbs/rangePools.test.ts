@@ -82,6 +82,12 @@ describe("host-local's subnet and ranges", () => {
     expect(answer?.details).toContain(`\`hedgerow pool add pods=${pool}\``);
   });
 
+  test("for a bridge whose subnet may be this host's alone, the error also advises a range for each host", () => {
+    const ipam = { subnet: lan.subnet, gateway: '10.1.0.1' };
+    const { answer } = add(createTestNode(ipv4Block), 'c', ipam, bridge);
+    expect(answer?.details).toMatch(/all hosts then share .* subnet on each host, .*subnet=block/);
+  });
+
   test('a requested address must lie in the range', () => {
     const node = createTestNode(ipv4Block);
     const request = (address: string) =>

@@ -102,7 +102,7 @@ export class Containers implements Feature {
     );
   }
 
-  /** Adds the methods for containers, and extends those for durable names to the pools of containers. */
+  /** Adds the methods for containers and for durable names. */
   methods(stopSignal: AbortSignal, earlier: Agent): Partial<Agent> {
     const context = createMethodContext(this.#parts, stopSignal);
     return {

@@ -40,8 +40,6 @@ export interface PoolDefinition {
   readonly quota?: number | undefined;
   /** The number of spare blocks that each peer keeps. Only for `openRanges`. */
   readonly reserveBlocks?: number | undefined;
-  /** The cooldown of a released address, in milliseconds. Only for `openIpam`. */
-  readonly restMs?: number | undefined;
 }
 
 /** Options of `openIpam`. An empty state directory also needs `replicas` and `secret`, or else `create` or `join`. */

@@ -2,15 +2,12 @@
 import { ok } from '@hedgerow/core';
 import type { Alarm, ClusterEvent } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
-import type { Agent } from '../contract/agent.ts';
 import type { Status } from '../contract/status.ts';
 import type { DurablePoolViews } from '../member/addresses/durablePoolViews.ts';
 import type { Feature, FeatureTasks } from '../member/feature.ts';
-import { createMethodContext } from '../member/operations/guard.ts';
 import type { Parts } from '../member/runtime/parts.ts';
 import type { FeatureSpec } from '../member/startMember.ts';
 import type { Vote } from '../member/vote.ts';
-import { nameMethods } from './methods.ts';
 import { compareArchives } from './names/compareArchives.ts';
 import { SharedNames } from './names/nameLog.ts';
 import { replicateNames } from './names/replicate.ts';
@@ -44,10 +41,6 @@ class IpamFeature extends IpamState implements Feature {
     this.#parts = parts;
     this.vote = nameLogVote(parts, sharedNames);
     this.durablePools = nameLogViews(parts);
-  }
-
-  methods(stopSignal: AbortSignal, earlier: Agent): Partial<Agent> {
-    return nameMethods(createMethodContext(this.#parts, stopSignal), earlier);
   }
 
   tasks(): FeatureTasks {

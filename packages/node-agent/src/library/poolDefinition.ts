@@ -32,7 +32,6 @@ const definitionSchemas: OptionSchemas<PoolDefinition> = {
   routes: optionalWord,
   quota: optional.number,
   reserveBlocks: optional.number,
-  restMs: optional.number,
 };
 
 /** Returns the text form of a pool, without parsing it. Code: `bad-pool`. */

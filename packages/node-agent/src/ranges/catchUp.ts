@@ -8,7 +8,7 @@ import type { Log } from '../contract/log.ts';
 import type { RunningMember } from '../library/runningMember.ts';
 import { formatList, nameOrId } from '../support/text.ts';
 import { warnProgram } from '../support/warnProgram.ts';
-import { nextStep, peerOf } from './peer.ts';
+import { peerOf, stepsUntil } from './peer.ts';
 
 /** The longest wait for the first message of another peer, in milliseconds. */
 const contactTimeoutMs = 5_000;
@@ -21,7 +21,8 @@ export async function catchUp(
   running: RunningMember,
   { join, signal, log }: IpamOptions,
 ): Promise<void> {
-  const { agent, ranges } = peerOf(running);
+  const peer = peerOf(running);
+  const { agent, ranges } = peer;
   if (ranges.isNew) return;
   const { shell, env } = ranges.node;
   const others = agent
@@ -29,14 +30,9 @@ export async function catchUp(
     .filter(({ member, name, isGone }) => member !== agent.member && name !== '' && !isGone);
   if ((others.length === 0 && !join) || agent.leaving().state !== 'no') return;
 
-  async function waitUntil(isDone: () => boolean, timeoutMs: number): Promise<boolean> {
-    const deadline = performance.now() + timeoutMs;
-    while (!isDone() && !shell.state.quarantined && !signal?.aborted) {
-      if (performance.now() >= deadline) return false;
-      await nextStep({ ranges });
-    }
-    return true;
-  }
+  const isWaitPointless = (): boolean => shell.state.quarantined || signal?.aborted === true;
+  const waitUntil = (isDone: () => boolean, timeoutMs: number): Promise<boolean> =>
+    stepsUntil(peer, () => isDone() || isWaitPointless(), timeoutMs);
   const hasContact = (): boolean =>
     [...shell.state.peers.values()].some(({ lastHeardMs }) => lastHeardMs !== undefined);
   function isSynchronized(): boolean {

@@ -91,14 +91,27 @@ export async function waitFor<T>(
 export async function closePeer(peer: Peer): Promise<void> {
   const { agent, ranges } = peer;
   ranges.isClosing = true;
-  const deadline = performance.now() + transferTimeoutMs;
-  const mustWait = (): boolean => !ranges.transfers.areComplete && !ranges.node.shell.isStopped;
-  while (mustWait() && performance.now() < deadline) await nextStep(peer);
+  const mayStop = (): boolean => ranges.transfers.areComplete || ranges.node.shell.isStopped;
+  if (!mayStop()) await stepsUntil(peer, mayStop, transferTimeoutMs);
   return agent.stop();
 }
 
+/** Checks `isDone` whenever the reducer has run. Resolves to false if the time is up first. */
+export async function stepsUntil(
+  peer: Peer,
+  isDone: () => boolean,
+  timeoutMs: number,
+): Promise<boolean> {
+  const deadline = performance.now() + timeoutMs;
+  while (!isDone()) {
+    if (performance.now() >= deadline) return false;
+    await nextStep(peer);
+  }
+  return true;
+}
+
 /** Resolves once the reducer has run, or when a request must be repeated. */
-export function nextStep({ ranges }: Pick<Peer, 'ranges'>): Promise<void> {
+function nextStep({ ranges }: Pick<Peer, 'ranges'>): Promise<void> {
   return nextCallOf(ranges.waiters);
 }
 

@@ -110,10 +110,17 @@ async function removeFormer(peer: Peer, former: string, wait: WaitOptions): Prom
     return needsOthers ? undefined : ok(undefined);
   });
   if (!connected.ok) return connected;
-  const removed = await removePeers(peer, [former], { force: true, signal: wait.signal });
-  if (removed.ok) return removed;
-  const stopped = await checkStopped(peer, former);
-  return stopped.ok ? removed : stopped;
+  const remove = async (): Promise<Result<void>> => {
+    const removed = await removePeers(peer, [former], { force: true, signal: wait.signal });
+    if (removed.ok) return removed;
+    const stopped = await checkStopped(peer, former);
+    return stopped.ok ? removed : stopped;
+  };
+  const first = await remove();
+  // A new peer knows no start of the former one, so after a slow read it takes the last start for a later one. The
+  // option still confirms the loss, and the second order knows that start.
+  const report = peer.agent.aboutForget(former);
+  return !first.ok && report.ok && report.value.hasRestarted ? remove() : first;
 }
 
 /** Names the member that has a range in hold-down, and does not grant it. */

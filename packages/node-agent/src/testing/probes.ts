@@ -2,6 +2,7 @@
  * Forgets a running node on purpose, so that hold-down probes get an answer. Random faults seldom keep a forgotten node
  * running until its hold-down ends.
  */
+import { covers, prefixOf } from '@hedgerow/core/address';
 import {
   type Action,
   action,
@@ -99,7 +100,9 @@ export function probedBlocksChecker(): Checker {
       const releasedHolding = after.holdings.find(
         ({ use, pool, prefix }) =>
           use === 'reserve' &&
-          keysOf(node, pool, prefix).some((key) => answeringBlocks.includes(key)),
+          keysOf(node, pool, prefix).some(
+            (key) => answeringBlocks.includes(key) && !waivedKeys(node, pool).includes(key),
+          ),
       );
       return (
         releasedHolding &&
@@ -107,6 +110,16 @@ export function probedBlocksChecker(): Checker {
       );
     },
   };
+}
+
+/** The blocks of a pool whose hold-down an operator has ended with a later `forget --now`, which asks for no probe. */
+function waivedKeys(node: Machine, pool: string): readonly string[] {
+  const poolPrefix = node.state?.pools.get(pool)?.prefix;
+  if (poolPrefix === undefined) return [];
+  return (node.replica?.pins.confirmations() ?? [])
+    .flatMap(({ waivers }) => waivers)
+    .filter(({ prefix }) => covers(prefixOf(poolPrefix), prefixOf(prefix)))
+    .flatMap(({ prefix }) => keysOf(node, pool, prefix));
 }
 
 function keyOf({ member }: Machine, block: number): string {

@@ -8,12 +8,15 @@ import {
   splitSettings,
 } from '@hedgerow/core/internal/pool';
 import { callAgent } from '../../api/index.ts';
-import { containerText } from '../../containers/commands/addresses.ts';
 import type { PoolTotals } from '../../contract/clusterView.ts';
 import type { DisabledPoolUsage, PoolPlan, PoolReport } from '../../contract/pools.ts';
 import type { NodeReport, PinStatus } from '../../contract/status.ts';
 import { changeUntilHeld } from '../../library/changeUntilHeld.ts';
-import { missingMemberText, poolTotalLabels } from '../../member/wording/clusterTexts.ts';
+import {
+  containerText,
+  missingMemberText,
+  poolTotalLabels,
+} from '../../member/wording/clusterTexts.ts';
 import { pinLines } from '../../member/wording/pins.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { nameOrId, plural } from '../../support/text.ts';

@@ -10,7 +10,6 @@ import {
   canAllocate,
   countLocalRoutes,
   hostOverlapWarnings,
-  inspectDirectory,
   readRunDirPools,
   runDirProblem,
 } from '../../containers/doctor/gather.ts';
@@ -43,7 +42,7 @@ import { installAdvice } from '../system/packages.ts';
 import { awaitsConfirmDisk } from '../text/healthText.ts';
 import { endpointOf, tryConnect } from './dial.ts';
 import type { AgentFacts, DialAttempt, Facts, PortFacts } from './facts.ts';
-import { inspectState, wasSetUpByUp } from './gatherState.ts';
+import { inspectDirectory, inspectState } from './gatherState.ts';
 
 /** The most peer addresses to try. Each attempt can take 1.5 s. */
 const maxDialAttempts = 16;
@@ -85,7 +84,7 @@ async function gatherNodeFacts(
   const agent = await gatherAgentFacts(config, host);
   const pools = readRunDirPools(config.run);
   const foreignListen = await foreignAddresses(config.listen);
-  const { state, bootstrapAddresses, removal } = inspectState(config, agent);
+  const { state, bootstrapAddresses, removal } = inspectState(config, agent, wasSetUpByUp(config));
   const [cni, firewall, routes, overlaps, ports, dialAttempts, probes, kernel] = await Promise.all([
     gatherCni(cniDirs, pools),
     gatherFirewall(),
@@ -237,4 +236,9 @@ async function probeMembers(run: string, { status, nodes }: AgentFacts): Promise
     return { ...report.value, name: name || member, answered };
   });
   return (await Promise.all(probes)).flat();
+}
+
+/** True if `hedgerow up` has set up the host with this state directory. */
+function wasSetUpByUp({ state }: Config): boolean {
+  return state === defaultStateDir && [upDoneFile, scriptFile].some(existsSync);
 }

@@ -23,7 +23,11 @@ import type {
 } from '../../contract/clusterView.ts';
 import type { DurableList } from '../../contract/durable.ts';
 import { durableOnlyAddressRow } from '../../contract/sharedRows.ts';
-import { missingMemberText, staleDurableNamesText } from '../../member/wording/clusterTexts.ts';
+import {
+  containerText,
+  missingMemberText,
+  staleDurableNamesText,
+} from '../../member/wording/clusterTexts.ts';
 import {
   isMac,
   isUnnamed,
@@ -188,14 +192,6 @@ const addrGc: CommandSpec = {
     return printAnswer(context, callAgent(context.config.run, 'POST /v1/gc', { dryRun }), gcText);
   },
 };
-
-/** Names the holder of an address for messages: `lab/web-1 (pods/8f1c:eth0)`, or only the attachment. */
-export function containerText(
-  each: Pick<AddressReport, 'network' | 'container' | 'interface' | 'pod'>,
-): string {
-  const text = `${each.network}/${each.container}:${each.interface}`;
-  return each.pod === undefined ? text : `${each.pod} (${text})`;
-}
 
 /** Text of `addr ls`. */
 export function addressesText(

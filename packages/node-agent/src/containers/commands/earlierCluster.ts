@@ -17,6 +17,7 @@ import type { Command } from 'commander';
 import type { CommandContext } from '../../cli/commands/types.ts';
 import { decodeToken } from '../../member/identity/token/index.ts';
 import { checkStateDirUnused } from '../../member/store/index.ts';
+import { tunnelNetwork } from '../../support/holderNames.ts';
 import { formatList } from '../../support/text.ts';
 import { machineNamespaces, namespaceState } from '../leaks/index.ts';
 import { nodeFiles, readBootId } from '../rundir/index.ts';
@@ -26,6 +27,8 @@ export interface LiveAddress {
   readonly address: Address;
   /** The name of the pod that has the address, or else the name of the attachment. */
   readonly holder: string;
+  /** True for the address of an agent's tunnel device. */
+  readonly isTunnel?: boolean;
 }
 
 /** The node's directories, and the command line that may turn off the checks for live addresses. */
@@ -52,6 +55,7 @@ export function checkBeforeInit(
   if (!live.ok) return live;
   const overlapping = addressesInPools(live.value, pools);
   if (overlapping.length === 0) return ok(undefined);
+  if (overlapping.every(({ isTunnel }) => isTunnel)) return refuseOldTunnel(overlapping);
   return refuse(
     'live-addresses',
     `Containers on this machine still have addresses that an earlier cluster allocated: ${liveAddressesText(overlapping)}. A new cluster would ` +
@@ -74,12 +78,23 @@ export function checkBeforeJoin({ config, command }: CheckContext, token: string
   const live = liveAllocations(config.run);
   if (!live.ok) return live;
   if (live.value.length === 0) return ok(undefined);
+  if (live.value.every(({ isTunnel }) => isTunnel)) return refuseOldTunnel(live.value);
   const clusterText = earlierId ? `another cluster (${earlierId})` : 'an earlier cluster';
   return refuse(
     'live-addresses',
     `Containers on this machine still have addresses that ${clusterText} allocated: ${liveAddressesText(live.value)}. If the token's cluster has a ` +
       'pool with these addresses, any of its hosts can allocate them again, so stop these containers now. If it has no such pool, or ' +
       'is the same cluster, run "hedgerow join" with --ignore-live-addresses. Nothing was changed.',
+  );
+}
+
+/** The device outlives its agent, and no container is left to stop. */
+function refuseOldTunnel(live: readonly LiveAddress[]): Result<void> {
+  const addresses = formatList(live.map(({ address }) => formatAddress(address)));
+  return refuse(
+    'live-addresses',
+    `The tunnel device of an earlier cluster still has ${addresses} on this machine, which another cluster could allocate again. ` +
+      'Reboot this machine to remove the device. Nothing was changed.',
   );
 }
 
@@ -135,7 +150,7 @@ function liveAllocations(runDir: string): Result<readonly LiveAddress[]> {
         if (sight && namespaceState(machineNamespaces, netns, sight.directory) === 'gone')
           return [];
         const holder = podOf(nodeFiles, runPaths, attachment) ?? ownerText(attachment);
-        return [{ address: held.address, holder }];
+        return [{ address: held.address, holder, isTunnel: attachment.network === tunnelNetwork }];
       }),
     ),
   );

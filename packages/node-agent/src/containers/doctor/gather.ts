@@ -1,7 +1,6 @@
-/** The host's directories, pools and routes. */
+/** The host's run directory, pools and routes. */
 
-import { existsSync, statfsSync, statSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { existsSync } from 'node:fs';
 import {
   areaPath,
   listPools,
@@ -16,7 +15,7 @@ import {
 } from '@hedgerow/core/internal/claims';
 import type { FencedPool } from '@hedgerow/core/internal/fence';
 import type { Pool } from '@hedgerow/core/internal/pool';
-import type { DirectoryFacts, Facts } from '../../cli/doctor/facts.ts';
+import type { Facts } from '../../cli/doctor/facts.ts';
 import { listDirectory } from '../../support/files.ts';
 import { poolRouteTable } from '../../support/routeTable.ts';
 import { withDriverBridges } from '../networks/bridges.ts';
@@ -31,35 +30,6 @@ import {
   readUptimeSeconds,
   rootProblem,
 } from '../rundir/index.ts';
-
-/** Inspects a directory of the agent. `findProblem` finds further problems, and runs only if the current user owns it. */
-export function inspectDirectory(
-  path: string,
-  findProblem: () => string | undefined,
-): DirectoryFacts {
-  const exists = existsSync(path);
-  if (!exists) return { exists, disk: diskSpace(path) };
-  const [owner, user] = [statSync(path).uid, process.geteuid?.() ?? 0];
-  const problem =
-    owner === user
-      ? findProblem()
-      : `${path} belongs to user ${owner}, and this is user ${user}: run this as that user`;
-  return { exists, disk: diskSpace(path), ...(problem === undefined ? {} : { problem }) };
-}
-
-function diskSpace(path: string): NonNullable<DirectoryFacts['disk']> {
-  let existingPath = path;
-  while (!existsSync(existingPath)) existingPath = dirname(existingPath);
-  const { bavail, blocks, bsize, files, ffree } = statfsSync(existingPath);
-  // A total of 0 means no limit, as on file systems that create inodes on demand.
-  const unlimited = Number.MAX_SAFE_INTEGER;
-  return {
-    ...(blocks === 0
-      ? { freeBytes: unlimited }
-      : { freeBytes: bavail * bsize, totalBytes: blocks * bsize }),
-    ...(files === 0 ? { freeFiles: unlimited } : { freeFiles: ffree, totalFiles: files }),
-  };
-}
 
 /** What is wrong with the run directory, beside its owner. */
 export function runDirProblem(run: string): string | undefined {

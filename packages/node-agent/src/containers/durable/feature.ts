@@ -17,7 +17,7 @@ export interface Durable {
   readonly addresses: DurableAddresses;
   /** Check it after each step of the reducer. */
   readonly task: DurableTask;
-  /** Extends the methods for durable names to the pools with blocks. */
+  /** The methods for durable names, in the pools with blocks and in the `durable=only` pools. */
   methods(stopSignal: AbortSignal, earlier: Agent): Partial<Agent>;
 }
 

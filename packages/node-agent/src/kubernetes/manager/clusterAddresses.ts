@@ -72,7 +72,7 @@ function clashText({ pool, address, holder }: Clash): string {
   return `Pool ${pool.name} contains ${formatAddress(address)}, the address of ${holder}`;
 }
 
-/** Omits the Nodes if earlier manifests do not permit listing them. */
+/** Omits the Nodes if the pod may not list them. */
 async function readClusterAddresses(
   client: KubernetesClient,
   env: CommandContext['io']['env'],

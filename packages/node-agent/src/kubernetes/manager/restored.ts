@@ -55,8 +55,7 @@ async function checkRosterIsForeign(
 ): Promise<Result<boolean>> {
   const { client, context, joinSecret } = manager;
   const stored = await readRoster(client, rosterSecretName(joinSecret));
-  // The manifests of 0.4.0 and earlier permit no roster.
-  if (!stored.ok) return stored.error.code === 'forbidden' ? ok(false) : stored;
+  if (!stored.ok) return stored;
   const { roster, isOfThisCluster } = stored.value;
   if (isOfThisCluster || roster === undefined) return ok(false);
   const nodes = await readNodes(client);

@@ -147,14 +147,7 @@ export async function syncSecrets(settings: KubernetesSettings): Promise<Result<
   const joinSecretResult = await openSecret(client, joinSecret);
   if (!joinSecretResult.ok) return joinSecretResult;
   const backupSecretResult = await openSecret(client, `${authoritySecret}-backup`);
-  if (!backupSecretResult.ok) {
-    // Continue without the backup Secret if access to it is forbidden, as it is with the manifests of earlier releases.
-    if (backupSecretResult.error.code !== 'forbidden') return backupSecretResult;
-    settings.warnOnce(
-      `The authority key has no backup, so replacing its Secret would lose it. Apply the current manifests. ${backupSecretResult.error.message}`,
-    );
-    return joinSecretResult;
-  }
+  if (!backupSecretResult.ok) return backupSecretResult;
   const authoritySecretResult = await openSecret(client, authoritySecret);
   if (!authoritySecretResult.ok) return authoritySecretResult;
   const tokenUpdates = reconcileWithBackup(

@@ -5,6 +5,7 @@ import {
   isDraining,
   isServingOffline,
   isStaticBlock,
+  keepsRanges,
   membersBlockingPins,
   offlineBlocksOf,
   offlineValidity,
@@ -54,9 +55,10 @@ export function offlineStatus(sources: Sources): Pick<Status, 'offline'> {
 }
 
 /** True if this node chooses its offline blocks automatically, and keeps none in this pool, which allocates. */
-export function isTooSmallForOffline(state: NodeState, { name, disabled }: Pool): boolean {
-  if (!state.offline?.isFitted || disabled) return false;
-  return wantedOfflineBlockCount(state, name) === 0;
+export function isTooSmallForOffline(state: NodeState, pool: Pool): boolean {
+  // Every range is an offline block, whatever the pool's size.
+  if (!state.offline?.isFitted || pool.disabled || keepsRanges(state, pool)) return false;
+  return wantedOfflineBlockCount(state, pool.name) === 0;
 }
 
 function pinBlockersField({ shell: { state }, env }: Sources): Pick<OfflineStatus, 'pinAwaits'> {

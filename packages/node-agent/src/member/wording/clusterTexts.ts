@@ -1,5 +1,6 @@
 /** The wording of cluster-wide reports, which the commands and the live map share. */
 
+import type { AddressReport } from '../../contract/addresses.ts';
 import type { MissingMember } from '../../contract/clusterView.ts';
 import { nameOrId } from '../../support/text.ts';
 
@@ -31,4 +32,12 @@ export const staleDurableNamesText =
 export function missingMemberText(missing: MissingMember): string {
   if (missing.stale) return staleDurableNamesText;
   return `${nameOrId(missing)} ${missingReasonTexts[missing.reason]}`;
+}
+
+/** Names the holder of an address for messages: `lab/web-1 (pods/8f1c:eth0)`, or only the attachment. */
+export function containerText(
+  each: Pick<AddressReport, 'network' | 'container' | 'interface' | 'pod'>,
+): string {
+  const text = `${each.network}/${each.container}:${each.interface}`;
+  return each.pod === undefined ? text : `${each.pod} (${text})`;
 }

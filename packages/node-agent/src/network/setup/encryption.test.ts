@@ -77,8 +77,8 @@ it.each<[string, () => unknown]>([
 
 it("up checks the members' versions only on the first host that switches to WireGuard", async () => {
   must(await up(host));
-  host.state.hasOldMember = true;
-  expect(await check()).toContain('too-old');
+  host.state.hasSilentMember = true;
+  expect(await check()).toContain('version-unknown');
   host.state.doOthersEncrypt = true;
   expect(await check()).toBe('no refusal');
 });

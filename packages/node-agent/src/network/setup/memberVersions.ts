@@ -1,6 +1,6 @@
 /**
- * Asks the running members whether they can encrypt. The replicated set cannot tell, because a member announces that
- * feature level only after the first host has switched.
+ * Checks that all members can encrypt, as each one that answers can. The replicated set cannot tell, because a member
+ * announces that feature level only after the first host has switched.
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { callAgent } from '../../api/index.ts';
@@ -16,18 +16,11 @@ export async function checkMembersCanEncrypt(runDir: string): Promise<Result<voi
       'agent-down',
       `${requirementText}, and only a running agent can check that. Run "hedgerow up" first, then repeat this command. Nothing was changed.`,
     );
-  const outdatedMembers: string[] = [];
   const silentMembers: string[] = [];
   for (const each of members.value.filter(({ isGone }) => !isGone)) {
     const routes = await callAgent(runDir, 'GET /v1/node/routes', { member: each.member });
     if (!routes.ok) silentMembers.push(nameOrId(each));
-    else if (!routes.value.canEncrypt) outdatedMembers.push(nameOrId(each));
   }
-  if (outdatedMembers.length > 0)
-    return refuse(
-      'too-old',
-      `${requirementText}. Upgrade ${formatList(outdatedMembers)}, then repeat this command. Nothing was changed.`,
-    );
   if (silentMembers.length === 0) return ok(undefined);
   return refuse(
     'version-unknown',

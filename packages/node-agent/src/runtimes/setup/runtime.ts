@@ -72,3 +72,8 @@ export interface Runtime {
 
 /** The reason why `up` cannot set up a runtime that already has another network of the same name. */
 export const nameTakenText: string = `it has a network named ${networkName} that uses another allocator. Rename or remove that network`;
+
+/** True if Docker has a network that uses Hedgerow's driver. */
+export function hasDriverNetwork(runtimes: readonly Runtime[]): boolean {
+  return runtimes.some(({ id, networks = [] }) => id === 'docker' && networks.length > 0);
+}

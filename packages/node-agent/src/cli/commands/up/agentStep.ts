@@ -1,7 +1,5 @@
 /** The step of `up` after which the agent runs and the node can allocate. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { defaultSocket } from '../../../runtimes/docker/defaults.ts';
-import type { Runtime } from '../../../runtimes/setup/runtime.ts';
 import { version } from '../../../support/version.ts';
 import { type Host, hasService } from '../../system/host.ts';
 import { removedRefusal } from './membership.ts';
@@ -9,11 +7,11 @@ import type { Step } from './runner.ts';
 
 /**
  * Returns the step of `up` that starts the agent and waits until it can allocate. Without the systemd service, the user
- * must start the agent, and Docker's driver if a runtime needs it.
+ * must start the agent, and Docker's driver if `driverSocket` is given.
  */
 export function startAgentStep(
   isService: boolean,
-  runtimes: readonly Runtime[],
+  driverSocket: string | undefined,
   hasDns: boolean,
 ): Step {
   if (isService)
@@ -22,11 +20,10 @@ export function startAgentStep(
       explanation: ', and wait until the host is ready',
       run: startService,
     };
-  const needsDriver = runtimes.some(({ id }) => id === 'docker');
   return {
     title: 'Check that "hedgerow agent" runs',
     explanation: '; without systemd, you start it',
-    run: (host) => checkDaemonsRunning(host, needsDriver, hasDns),
+    run: (host) => checkDaemonsRunning(host, driverSocket, hasDns),
   };
 }
 
@@ -38,11 +35,12 @@ async function startService(host: Host): Promise<Result<unknown>> {
 
 async function checkDaemonsRunning(
   host: Host,
-  needsDriver: boolean,
+  driverSocket: string | undefined,
   hasDns: boolean,
 ): Promise<Result<unknown>> {
   const hasAgent = await host.node.isRunning();
-  const lacksDriver = needsDriver && !(await host.isListening(defaultSocket));
+  const needsDriver = driverSocket !== undefined;
+  const lacksDriver = needsDriver && !(await host.isListening(driverSocket));
   if (hasAgent && !lacksDriver) return waitForReadyAgent(host);
   const commands = ['agent', ...(needsDriver ? ['docker'] : []), ...(hasDns ? ['dns'] : [])]
     .map((name) => `"hedgerow ${name}"`)

@@ -65,7 +65,7 @@ export async function takeDown(context: CommandContext): Promise<Result<unknown>
     return printResult(context, { changed: false }, () => 'This host is already down.');
   await flushEtcToDisk(host);
   const { member, peerCount } = facts.value;
-  const lines = ['This host is down. IP forwarding stays on until the next boot.'];
+  const lines = ['This host is down.'];
   const archivedKeyPath = member && authorityKeyPath(archivePath(member));
   if (archivedKeyPath && host.exists(archivedKeyPath))
     lines.push(`The cluster's authority key is now ${archivedKeyPath}.`);

@@ -3,7 +3,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { type DnsFacts, inspectDns } from '../../../dns/setup/steps.ts';
 import { type MissingModule, missingModules } from '../../../network/doctor/kernelModules.ts';
 import { gatherNetworks, type NetworkFacts } from '../../../runtimes/setup/networks.ts';
-import type { Runtime } from '../../../runtimes/setup/runtime.ts';
+import { hasDriverNetwork, type Runtime } from '../../../runtimes/setup/runtime.ts';
 import { recordedRuntimes } from '../../../runtimes/setup/runtimeRecord.ts';
 import { type AttachedContainers, attachedContainers } from '../../../runtimes/setup/steps.ts';
 import { upDoneFile } from '../../config/paths.ts';
@@ -61,7 +61,7 @@ export async function gatherUpFacts(host: Host, skip: readonly string[]): Promis
   const missingPrograms = ['ip', 'nft', 'iptables'].filter((name) => !host.isInstalled(name));
   const settings = gatherSettings(host);
   if (!settings.ok) return settings;
-  const membership = await gatherMembership(host, networks.runtimes);
+  const membership = await gatherMembership(host, hasDriverNetwork(networks.runtimes));
   if (!membership.ok) return membership.error.code === 'revoked' ? revokedRefusal : membership;
   const needsRanges = !membership.value.hasAgentRun && missingPrograms.length === 0;
   const ranges = needsRanges ? await hostRanges(host) : ok([]);

@@ -1,7 +1,6 @@
 /** The first step of `up`: create a cluster, join one, or remain a member. */
 
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { Runtime } from '../../../runtimes/setup/runtime.ts';
 import { initOptions } from '../../config/index.ts';
 import { defaultStateDir } from '../../config/paths.ts';
 import { type Host, systemctl } from '../../system/host.ts';
@@ -46,7 +45,7 @@ export interface MembershipFacts {
 /** Finds out whether this host is a member, and of which cluster. It needs no running agent. Code: `revoked`. */
 export async function gatherMembership(
   host: Host,
-  runtimes: readonly Runtime[],
+  hasDriverNetwork: boolean,
 ): Promise<Result<MembershipFacts>> {
   const { node } = host;
   const member = await node.currentMember();
@@ -57,7 +56,7 @@ export async function gatherMembership(
       hasAgentRun: false,
       abandoned: abandonedRanges(host),
       formerCluster: node.lastCluster(),
-      wasMember: hadMemberWithoutDown(host, runtimes),
+      wasMember: hadMemberWithoutDown(host, hasDriverNetwork),
     });
   const last = await node.lastMember();
   return ok({
@@ -68,11 +67,11 @@ export async function gatherMembership(
 }
 
 /** True if a host without a member had one and has not run `down`, also if it was set up without `up`. */
-function hadMemberWithoutDown(host: Host, runtimes: readonly Runtime[]): boolean {
+function hadMemberWithoutDown(host: Host, hasDriverNetwork: boolean): boolean {
   if (hasLostState(host) || host.node.lastCluster() !== undefined) return true;
   // Only a member can create a Docker network with the driver. But one can outlast `down`, which leaves its archive.
   if (host.list(defaultStateDir).some((name) => name.startsWith('down-'))) return false;
-  return runtimes.some(({ id, networks = [] }) => id === 'docker' && networks.length > 0);
+  return hasDriverNetwork;
 }
 
 /**

@@ -36,7 +36,7 @@ class State {
   programs = new Set(['ip', 'nft', 'iptables', 'dockerd', 'podman', 'containerd', 'nomad']);
   isDockerStopped = false;
   doOthersEncrypt = false;
-  hasOldMember = false;
+  hasSilentMember = false;
   networks: Record<'docker' | 'podman', object[]> = { docker: [], podman: [] };
   dnsmasqVersion = '2.90';
   podmanInfo = 'netavark 5.4.2';
@@ -98,7 +98,7 @@ export class FakeHost implements Host {
     peerCount: async () => this.state.agent && this.state.peers,
     mustEncrypt: async () => this.state.doOthersEncrypt,
     checkMembersCanEncrypt: async () =>
-      this.state.hasOldMember ? refuse('too-old', 'Upgrade birch.') : ok(undefined),
+      this.state.hasSilentMember ? refuse('version-unknown', 'Start birch.') : ok(undefined),
     durableCount: async () => this.state.durable,
     keepsDurable: async () => this.state.keepsDurable,
     containers: async () => this.state.containers,

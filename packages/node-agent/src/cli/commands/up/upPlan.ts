@@ -10,6 +10,7 @@ import {
   withEncryptionIfRequired,
 } from '../../../network/setup/encryption.ts';
 import { forwardingStep } from '../../../network/setup/forwarding.ts';
+import { defaultSocket } from '../../../runtimes/docker/defaults.ts';
 import { networkSteps, setupWarnings } from '../../../runtimes/setup/steps.ts';
 import type { UsedRange } from '../../system/ranges.ts';
 import { startAgentStep } from './agentStep.ts';
@@ -43,7 +44,8 @@ export function planUp(request: UpRequest, facts: UpFacts): Result<Plan> {
   if (!membership.ok) return membership;
   const usableRuntimes = runtimes.filter(({ obstacle }) => obstacle === undefined);
   const dns = planDns(settings.value, facts);
-  const startStep = startAgentStep(facts.hasService, usableRuntimes, dns.isOn);
+  const driverSocket = usableRuntimes.some(({ id }) => id === 'docker') ? defaultSocket : undefined;
+  const startStep = startAgentStep(facts.hasService, driverSocket, dns.isOn);
   return ok({
     notices: [
       ...membership.value.notices,
