@@ -33,10 +33,11 @@ async function release(bump: string, packageArgs: readonly string[]): Promise<vo
   const files = releasedFiles(version, date.slice(0, 10));
   const env = { ...process.env, SOURCE_DATE_EPOCH: `${seconds}`, GIT_COMMITTER_DATE: date };
   try {
+    // It looks for the announced breaks under "Unreleased", which the next step empties.
+    await runTask(['surface'], env);
     for (const [path, text] of files) writeFileSync(join(root, path), text);
     recordReleasedSources();
     removeBuilds();
-    await runTask(['surface'], env);
     await runTask(['package', ...packageArgs], env);
     await git(['add', '--all']);
     await git(['commit', '--message', `Release ${version}`], env);

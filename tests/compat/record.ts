@@ -1,5 +1,5 @@
-// Records what a release stores: `node tests/compat/record.ts COMMIT VERSION`, as root, once for each release. It builds that commit, runs three of its
-// agents and two peers of `openRanges` on loopback and two agents in network namespaces, and writes tests/compat/releases/VERSION.json.
+// Records what a release stores: `node -C hedgerow-source tests/compat/record.ts COMMIT VERSION`, as root, once for each release. It builds that commit,
+// runs three of its agents and its library on loopback and two agents in network namespaces, and writes tests/compat/releases/VERSION.json.
 // A recording is never changed afterwards. The recorders load the release's internal modules by path and name, so they fit only the release that is being made.
 
 import { copyFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
@@ -13,6 +13,7 @@ import { type ReleaseBuild, releaseBuild } from '../support/releases.ts';
 import { mustRun } from '../support/run.ts';
 import { createHome, createNode, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
+import { recordBackup } from './recordBackup.ts';
 import { recordEncrypted } from './recordEncrypted.ts';
 import {
   currentBootId,
@@ -30,7 +31,13 @@ import { packTree } from './storedTree.ts';
 
 const [release = '', version = ''] = process.argv.slice(2);
 
-const pools = ['default=10.45.0.0/24,block=29', 'six=fd00:45::/116,block=124,subnet=block'];
+const pools = [
+  'default=10.45.0.0/24,block=29',
+  'six=fd00:45::/116,block=124,subnet=block',
+  // Its ranges need feature level 8. The static area keeps the named range from the other hosts.
+  'wide=10.50.0.0/16,block=22,subnet=block,static=10.50.0.0/20',
+];
+const namedRangesByNode: Readonly<Record<string, readonly string[]>> = { birch: ['10.50.8.0/22'] };
 const paths = ['status', 'map', 'addresses', 'members', 'pools', 'tokens', 'authorities'];
 const agentFlags = ['--leak-collection', 'off', '--low-free', '2', '--high-free', '16'];
 /** So that the databases hold a checkpoint and pinned offline blocks. */
@@ -75,6 +82,7 @@ const settings: Readonly<Record<string, unknown>> = {
   'low-free': 5,
   'high-free': 50,
   'reserve-blocks': 3,
+  range: ['10.50.8.0/22'],
   'offline-blocks': 2,
   'pin-blocks': 'on',
   rejoin: '/etc/hedgerow/token',
@@ -127,11 +135,13 @@ async function recordMessages({ tree }: ReleaseBuild): Promise<NonNullable<Recor
   return { version, messages: encoded, cordoned };
 }
 
-/** The longest message of each type that the release's replicas send in a few simulated runs, with and without a conditional release. */
+/** The longest message of each type that the release's replicas send in a few simulated runs, with and without a conditional release, and one with `mustSuspend`. */
 async function recordNameLogMessages({ tree }: ReleaseBuild): Promise<readonly string[]> {
   const { World } = await import(join(tree, 'tests/sim/nameLog/world.ts'));
   const { simulateNameLog } = await import(join(tree, 'tests/sim/nameLog/simulate.ts'));
-  const { decodeMessage } = await import(join(tree, 'packages/core/src/nameLog/wire.ts'));
+  const { decodeMessage, encodeMessage } = await import(
+    join(tree, 'packages/core/src/nameLog/wire.ts')
+  );
   const longestByKind = new Map<string, Uint8Array>();
   const { transmit } = World.prototype;
   World.prototype.transmit = function (from: unknown, to: string, bytes: Uint8Array) {
@@ -141,11 +151,14 @@ async function recordNameLogMessages({ tree }: ReleaseBuild): Promise<readonly s
     transmit.call(this, from, to, bytes);
   };
   for (const seed of [2, 4, 5]) simulateNameLog(seed);
-  return [...longestByKind.values()].map((bytes) => Buffer.from(bytes).toString('base64'));
+  const suspending = { ...decodeMessage(longestByKind.get('state false')), mustSuspend: true };
+  return [...longestByKind.values(), encodeMessage(suspending)].map((bytes) =>
+    Buffer.from(bytes).toString('base64'),
+  );
 }
 
-/** The pools that an operator added, by the number of the container that uses one. */
-const addedPoolByContainer: Readonly<Record<number, string>> = { 2: 'added', 3: 'lan' };
+/** The pools other than `default`, by the number of the container that uses one. */
+const poolByContainer: Readonly<Record<number, string>> = { 2: 'added', 3: 'lan', 4: 'wide' };
 
 /** Two pools at once, a pod's name, a sticky name, and an address in cooldown. */
 async function startContainers(
@@ -155,7 +168,7 @@ async function startContainers(
   const containers: RecordedContainer[] = [];
   for (let count = 0; count < 11; count++) {
     const id = `${place.name}-${count}`;
-    const single = addedPoolByContainer[count] ?? 'default';
+    const single = poolByContainer[count] ?? 'default';
     const poolNames = count < 2 ? ['default', 'six'] : [single];
     const ipam = { type: 'hedgerow-ipam', pools: poolNames, runDir: place.runDir, waitMs: 30_000 };
     const config = { cniVersion: '1.0.0', name: 'pods', ipam };
@@ -217,7 +230,8 @@ async function startCluster(build: ReleaseBuild, home: string) {
     node.install(build);
     if (index === 0) token = await node.init(...pools, '--cluster=recorded');
     else await until(`${name} has joined`, () => node.json('join', token));
-    const agent = node.start(...agentFlags, ...checkpointAndPinFlags);
+    const rangeFlags = (namedRangesByNode[name] ?? []).map((range) => `--range=${range}`);
+    const agent = node.start(...agentFlags, ...checkpointAndPinFlags, ...rangeFlags);
     await agent.untilReady();
     nodes.push({ node, agent });
   }
@@ -240,6 +254,7 @@ async function record(): Promise<object> {
     notes: await recordNotes(build, createHome(cleanup)),
     replies: await recordReplies(build),
     rangePeers: await recordRanges(build, cleanup),
+    backup: await recordBackup(build, createHome(cleanup)),
   };
   const durable = await allocateDurable(first, cluster[1]?.node as TestNode);
   const containers = await Promise.all(cluster.map(({ node }) => startContainers(build, node)));
@@ -259,6 +274,7 @@ async function record(): Promise<object> {
   const nodes = cluster.map(({ node: { place, address } }, at) => ({
     name: place.name,
     listen: address,
+    namedRanges: namedRangesByNode[place.name],
     containers: containers[at],
     answers: answers[at],
     state: packTree(place.stateDir),

@@ -1,8 +1,9 @@
 // For `record.ts`: data that only rare events or other programs leave behind. The release's own modules write these samples.
 
 import { join } from 'node:path';
+import { ok } from '@hedgerow/core';
 import type { ReleaseBuild } from '../support/releases.ts';
-import type { RecordedNotes } from './recording.ts';
+import { partsWithPools, type RecordedNotes } from './recording.ts';
 import { packTree } from './storedTree.ts';
 
 const member = `12D3KooW${'A'.repeat(44)}`;
@@ -66,35 +67,69 @@ const samples = {
       chosen: member,
     },
   ],
+  copiesInUse: [{ name: 'db', project: 'shop', member, bindsAtMs: 1000 }],
+  importedRanges: ['10.50.8.0/22', 'fd00:45::10/124'],
+  lastOptions: { pools: ['pods=10.49.0.0/16,block=24'], ranges: ['10.49.7.0/24'] },
+  isRestoreUnconfirmed: true,
+  poolAnswer: [{ name: 'exclude', sequence: 0, promise: { ballot: 5, to: 'attempt' } }],
 };
+
+const poolPoll = { type: 'pool', pool: 'default', properties: ['exclude'], attempt: 'attempt' };
+
+const load = (tree: string, path: string) => import(join(tree, 'packages/node-agent/dist', path));
+
+/** Returns the notes in which the release's modules store the samples. */
+async function recordRows(tree: string): Promise<RecordedNotes['rows']> {
+  const { storeClones } = await load(tree, 'member/store/clones.js');
+  const { storeContacts } = await load(tree, 'member/runtime/latestToken.js');
+  const { storeImportedRanges } = await load(tree, 'migration/importedRanges.js');
+  const { applyIfEdited } = await load(tree, 'library/edits/lastOptions.js');
+  const { Allocations } = await load(tree, 'ranges/allocations.js');
+  const { answerPoolQuestion } = await load(tree, 'member/operations/poolPolls.js');
+
+  const rows: Record<string, string> = {};
+  const store = {
+    note: (name: string) => ok(rows[name]),
+    notes: () => ok(new Map()),
+    putNotes: (notes: object) => ok(Object.assign(rows, notes)),
+  };
+  storeClones(store, samples.clones);
+  storeContacts(store, samples.latestToken);
+  const host = {
+    state: { store },
+    options: {},
+    features: [],
+    shell: { dispatch: () => undefined },
+  };
+  storeImportedRanges(host, samples.importedRanges);
+  for (const [option, items] of Object.entries(samples.lastOptions))
+    await applyIfEdited({ notes: store }, option, items, () => ok(undefined));
+  Allocations.open(store).value.suspend();
+  answerPoolQuestion(
+    partsWithPools(store),
+    Buffer.from(JSON.stringify({ ...poolPoll, ballot: 5 })),
+  );
+  return rows;
+}
 
 /** Writes the samples, the files among them into the empty directory `folder`. */
 export async function recordNotes({ tree }: ReleaseBuild, folder: string): Promise<RecordedNotes> {
-  const load = (path: string) => import(join(tree, 'packages/node-agent/dist', path));
-  const { openReplicaNotes } = await load('library/replicas/notes.js');
-  const { writeArchives } = await load('ipam/names/archivedNames.js');
-  const { writeBridgeRestrictions } = await load('network/firewall/closedBridges.js');
-  const { storeClones } = await load('member/store/clones.js');
-  const { writeCopies } = await load('dns/copiesFile.js');
+  const { openReplicaNotes } = await load(tree, 'library/replicas/notes.js');
+  const { writeArchives } = await load(tree, 'ipam/names/archivedNames.js');
+  const { writeBridgeRestrictions } = await load(tree, 'network/firewall/closedBridges.js');
+  const { writeCopies, writeCopiesInUse } = await load(tree, 'dns/copiesFile.js');
   const { installedRoutesVariable, saveRecordedRoutes } = await load(
+    tree,
     'cli/config/installedRoutes.js',
   );
-  const { storeContacts } = await load('member/runtime/latestToken.js');
-  const { openTimers, writeRoster } = await load('kubernetes/nodeLifecycle/rosterStore.js');
+  const { openTimers, writeRoster } = await load(tree, 'kubernetes/nodeLifecycle/rosterStore.js');
 
   openReplicaNotes(folder).value.update(samples.replicas);
   writeArchives(folder, samples.archives);
   writeBridgeRestrictions(folder, samples.closedBridges);
   writeCopies(folder, samples.serviceCopies);
+  writeCopiesInUse(folder, samples.copiesInUse);
   saveRecordedRoutes(folder, { [installedRoutesVariable]: samples.installedRoutes });
-
-  const rows = {};
-  const store = {
-    note: () => ({ ok: true, value: undefined }),
-    putNotes: (notes: object) => Object.assign(rows, notes),
-  };
-  storeClones(store, samples.clones);
-  storeContacts(store, samples.latestToken);
 
   const secret = { metadata: { name: 'roster', uid: 'secret-uid' } };
   const request = (_method: string, _path: string, body?: object) => ({
@@ -107,5 +142,11 @@ export async function recordNotes({ tree }: ReleaseBuild, folder: string): Promi
   await timers.read();
   await timers.write(samples.timers);
 
-  return { samples, files: packTree(folder), rows, rosterSecret: secret };
+  return {
+    samples,
+    files: packTree(folder),
+    rows: await recordRows(tree),
+    rosterSecret: secret,
+    poolPoll: JSON.stringify({ ...poolPoll, ballot: 0 }),
+  };
 }

@@ -11,7 +11,10 @@ import { packTree } from './storedTree.ts';
 
 const pools = ['pods=10.49.0.0/16,block=24', 'six=fd00:49::/48,block=64'];
 
-/** Leaves each peer with a value, three ranges of which one is large, the addresses of two names, and a released address between those. */
+/**
+ * Leaves each peer with a value, three ranges of which one is large, the addresses of two names, and a released address between those.
+ * The second peer has replaced a former one.
+ */
 export async function recordRanges(
   build: ReleaseBuild,
   cleanup: Cleanup,
@@ -25,8 +28,21 @@ export async function recordRanges(
     const founder = peers[0]?.peer;
     const start = founder ? { join: must(await founder.invite()) } : { create: true, pools };
     const value = { key: `key of ${name}`, port: 51_820 + index };
-    const options = { stateDir: join(home, name), name, listen: [listen], value, ...start };
-    const peer = must(await openRanges(options));
+    const options = { name, listen: [listen], value };
+    const former =
+      founder &&
+      must(
+        await openRanges({
+          ...options,
+          stateDir: join(home, 'lost'),
+          join: must(await founder.invite()),
+        }),
+      );
+    await former?.close();
+    const replaces = former?.id;
+    const peer = must(
+      await openRanges({ ...options, stateDir: join(home, name), replaces, ...start }),
+    );
     cleanup.add(name, () => peer.close());
     must(await peer.requestRange({ pools: ['pods'], waitMs: 120_000 }));
     for (const holder of ['web', 'released', 'db']) must(await peer.allocate(holder));

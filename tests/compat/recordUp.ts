@@ -1,4 +1,4 @@
-// Records the files that `hedgerow up` of a release writes: `node tests/compat/recordUp.ts COMMIT VERSION`, as root. It never replaces a recording.
+// Records the files that `hedgerow up` of a release writes: `node -C hedgerow-source tests/compat/recordUp.ts COMMIT VERSION`, as root. It never replaces a recording.
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -22,6 +22,8 @@ export interface RecordedContainer {
 export interface RecordedNode {
   readonly name: string;
   readonly listen: string;
+  /** The ranges that its options named, if any. */
+  readonly namedRanges?: readonly string[];
   readonly containers: readonly RecordedContainer[];
   /** What its local API answered last, by path. */
   readonly answers: Readonly<Record<string, unknown>>;
@@ -42,6 +44,8 @@ export interface RecordedNotes {
   readonly files: StoredTree;
   readonly rows: Readonly<Record<string, string>>;
   readonly rosterSecret: object;
+  /** A poll that reads the promise in `rows`. Missing before 0.8.0. */
+  readonly poolPoll?: string;
 }
 
 /** A member's replies outside the direct protocol, in base64, each with what it says. */
@@ -64,6 +68,13 @@ export interface RecordedPeer {
   readonly own: readonly string[];
   readonly allocations: readonly RangeAllocation[];
   readonly state: StoredTree;
+}
+
+/** An export of `openIpam`, with a name in it and the addresses of that name. */
+export interface RecordedBackup {
+  readonly text: string;
+  readonly name: string;
+  readonly addresses: readonly string[];
 }
 
 /** One release. Its keys and tokens protect nothing: the cluster existed only while it was recorded. */
@@ -98,6 +109,8 @@ export interface Recording {
   readonly replies?: RecordedReplies;
   /** Missing before 0.6.0. */
   readonly rangePeers?: readonly RecordedPeer[];
+  /** Missing before 0.8.0. */
+  readonly backup?: RecordedBackup;
 }
 
 /** Where recordings are. */
@@ -166,6 +179,12 @@ export function partsWithHealthReply(member: string, reply: string): object {
     shell: { state: { member: 'self' } },
     transport: { queryHealth: async () => new Uint8Array(Buffer.from(reply, 'base64')) },
   };
+}
+
+/** The parts of an agent that `answerPoolQuestion` uses, where every pool exists and is unchanged. */
+export function partsWithPools(store: object): object {
+  const pools = { current: { has: () => true }, nextSequence: () => 1, sequenceOf: () => 0 };
+  return { deferredStore: { flush: () => true }, env: { replica: { pools } }, state: { store } };
 }
 
 /** The addresses of a container, without prefix lengths. */

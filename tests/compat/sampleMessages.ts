@@ -79,6 +79,7 @@ export const sampleMessages: readonly object[] = [
   { type: 'disowned', disowned },
   { type: 'pins', id: hash, members: hash },
   { type: 'pinsStored', id: hash },
+  { type: 'standDown' },
   {
     type: 'drains',
     order: { sequence: 1, draining: [member], deleted: [], by: member, signature },

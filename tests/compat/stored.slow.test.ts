@@ -10,6 +10,7 @@ import {
   createAgent,
   joinCluster,
   type MemberReport,
+  openIpam,
   openRanges,
   type Status,
 } from '@hedgerow/node-agent';
@@ -19,21 +20,25 @@ import { decodeMessage } from '../../packages/core/src/nameLog/wire.ts';
 import { loadConfig } from '../../packages/node-agent/src/cli/config/index.ts';
 import { recordedRoutes } from '../../packages/node-agent/src/cli/config/installedRoutes.ts';
 import { silentLog } from '../../packages/node-agent/src/contract/log.ts';
-import { readCopies } from '../../packages/node-agent/src/dns/copiesFile.ts';
+import type { PoolMap } from '../../packages/node-agent/src/contract/status.ts';
+import { readCopies, readCopiesInUse } from '../../packages/node-agent/src/dns/copiesFile.ts';
 import { NameExchange } from '../../packages/node-agent/src/dns/exchange.ts';
 import { readArchives } from '../../packages/node-agent/src/ipam/names/archivedNames.ts';
 import {
   openTimers,
   readRoster,
 } from '../../packages/node-agent/src/kubernetes/nodeLifecycle/rosterStore.ts';
+import { applyIfEdited } from '../../packages/node-agent/src/library/edits/lastOptions.ts';
 import { openReplicaNotes } from '../../packages/node-agent/src/library/replicas/notes.ts';
 import {
   loadAuthorityKey,
   signerOf,
   verify,
 } from '../../packages/node-agent/src/member/identity/keys/index.ts';
+import { answerPoolQuestion } from '../../packages/node-agent/src/member/operations/poolPolls.ts';
 import { VerifiedVoteCache } from '../../packages/node-agent/src/member/runtime/checkedVotes.ts';
 import { loadContacts } from '../../packages/node-agent/src/member/runtime/latestToken.ts';
+import { loadImportedRanges } from '../../packages/node-agent/src/member/runtime/namedRanges.ts';
 import {
   openReplicatedSet,
   storedGenesis,
@@ -45,6 +50,7 @@ import { createTablesSql } from '../../packages/node-agent/src/member/store/sche
 import { directProtocolVersions } from '../../packages/node-agent/src/member/transport/directVersions.ts';
 import { readBridgeRestrictions } from '../../packages/node-agent/src/network/index.ts';
 import { tunnelKeyOf } from '../../packages/node-agent/src/network/tunnel/tunnelKey.ts';
+import { Allocations } from '../../packages/node-agent/src/ranges/allocations.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
@@ -52,6 +58,7 @@ import {
   addressesOf,
   holdRecordedAddresses,
   partsWithHealthReply,
+  partsWithPools,
   type RecordedNode,
   type Recording,
   recordedReleases,
@@ -81,7 +88,7 @@ function contentsOf(database: DatabaseSync) {
   const rows = Object.fromEntries(
     tables.map(({ name }) => [name, all(`SELECT 1 FROM ${name}`).length]),
   );
-  const version = all('PRAGMA user_version');
+  const version = Number(all('PRAGMA user_version')[0]?.['user_version']);
   database.close();
   return { layout, version, rows };
 }
@@ -102,6 +109,7 @@ async function startRecorded(recording: Recording, node: RecordedNode, home: str
       ...restoreNode(recording, node, home),
       name: node.name,
       listen: [node.listen],
+      ranges: node.namedRanges ?? [],
       // The same boot of the same machine, wherever the test runs.
       bootId: recording.bootId,
       machine: {},
@@ -109,6 +117,13 @@ async function startRecorded(recording: Recording, node: RecordedNode, home: str
       tuning: { heartbeatMs: 1000, lowFree: 2, highFree: 16 },
     }),
   );
+}
+
+/** The value of a library's option that these notes remember. */
+async function lastOption(notes: object, option: 'pools' | 'ranges') {
+  const apply = vi.fn(async (_last: unknown) => ok(undefined));
+  await applyIfEdited({ notes } as never, option, ['edited'], apply);
+  return apply.mock.lastCall?.[0];
 }
 
 /** Without what a process or the clock decides. Pins end, because the agents here start without offline blocks. */
@@ -205,13 +220,14 @@ describe.each(openable)('the stored state of release $release', (recording) => {
       const { layout, version } = contentsOf(fresh);
       expect(contentsIn(stateDir)).toEqual({
         layout,
-        version,
+        // A feature level raises the version, which keeps older releases out.
+        version: Math.max(version, before.version),
         rows: expect.objectContaining(before.rows),
       });
     },
   );
 
-  const { encrypted, notes, rangePeers } = recording;
+  const { encrypted, notes, rangePeers, backup } = recording;
   if (encrypted !== undefined)
     it('keeps the rows, the feature level and the tunnel keys of a node that encrypts', () => {
       const [untouched, stateDir] = [createHome(cleanup), createHome(cleanup)];
@@ -232,7 +248,7 @@ describe.each(openable)('the stored state of release $release', (recording) => {
       store.close();
       const { rows, version } = contentsIn(stateDir);
       expect(rows).toMatchObject(contentsIn(untouched).rows);
-      expect(version[0]?.['user_version']).toBeGreaterThanOrEqual(12);
+      expect(version).toBeGreaterThanOrEqual(12);
     });
 
   if (notes !== undefined)
@@ -244,7 +260,13 @@ describe.each(openable)('the stored state of release $release', (recording) => {
         request: async <T>() => ok(notes.rosterSecret as T),
         watch: vi.fn(),
       };
-      const store = { note: (name: string) => ok(notes.rows[name]) };
+      const store = {
+        note: (name: string) => ok(notes.rows[name]),
+        notes: () => ok(new Map<string, string>()),
+        putNotes: () => ok(undefined),
+      };
+      const poll = Buffer.from(notes.poolPoll ?? '');
+      const poolAnswer = answerPoolQuestion(partsWithPools(store) as never, poll);
       const { roster, isOfThisCluster } = must(await readRoster(client, 'roster'));
       expect(isOfThisCluster).toBe(true);
       expect({
@@ -257,6 +279,14 @@ describe.each(openable)('the stored state of release $release', (recording) => {
         installedRoutes: recordedRoutes(folder, {}),
         latestToken: loadContacts(store as never),
         serviceCopies: readCopies(folder),
+        copiesInUse: readCopiesInUse(folder),
+        importedRanges: must(loadImportedRanges({ store } as never)),
+        lastOptions: {
+          pools: await lastOption(store, 'pools'),
+          ranges: await lastOption(store, 'ranges'),
+        },
+        isRestoreUnconfirmed: must(Allocations.open(store)).isSuspended,
+        poolAnswer: poolAnswer && JSON.parse(Buffer.from(poolAnswer).toString()),
       }).toMatchObject(notes.samples);
     });
 
@@ -292,6 +322,19 @@ describe.each(openable)('the stored state of release $release', (recording) => {
         expect(next?.address).toBe(last.replace(/\d+$/, (host) => String(Number(host) + 1)));
       });
       await Promise.all(checks);
+    });
+
+  if (backup !== undefined)
+    it('has a backup that restores its name, and keeps an added pool as a fallback', async () => {
+      const pools = JSON.parse(backup.text)[0].poolDefinitions;
+      const stateDir = createHome(cleanup);
+      const ipam = must(await openIpam({ stateDir, pools, create: true, listen: [] }));
+      cleanup.add('restored', () => ipam.close());
+      must(await ipam.import(backup.text, { adopt: true, complete: true }));
+      const restored = must(await ipam.lookup(backup.name));
+      expect(restored.map(({ address }) => address)).toEqual(backup.addresses);
+      expect(pools).toHaveLength(2);
+      expect(must(await ipam.allocate('new'))).toMatchObject([{ pool: restored[0]?.pool }]);
     });
 
   const { offline } = recording.nodes[1].answers['/v1/status'] as Status;
@@ -344,6 +387,14 @@ describe.each(openable)('the stored state of release $release', (recording) => {
         expect(agent.status().alarms).toEqual([]);
       }
     });
+
+    const { pools } = first.answers['/v1/map'] as { pools: readonly PoolMap[] };
+    if (pools.some(({ ranges }) => ranges))
+      it('lists the same ranges of hosts on each node', () => {
+        const rangesIn = (all: readonly PoolMap[]) => all.flatMap(({ ranges = [] }) => ranges);
+        for (const agent of agents)
+          expect(rangesIn(agent.map().pools)).toMatchObject(lasting(rangesIn(pools)) as object);
+      });
 
     if (recording.durable !== undefined)
       it('has the same durable addresses, in an ordinary pool and in the name log', async () => {
