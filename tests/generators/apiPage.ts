@@ -1,5 +1,6 @@
 // Renders one module of TypeDoc's model as Markdown. Each name appears once, with its signature and its comment:
-// a type leaves out what it inherits, and an export that another page describes is only a link.
+// a type leaves out what it inherits, an export that another page describes is only a link, and a response of the
+// local API only names its fields, which its schema describes.
 import { posix } from 'node:path';
 import {
   type DeclarationReflection,
@@ -19,22 +20,42 @@ const SECTIONS: Readonly<Record<string, ReflectionKind>> = {
   Types: ReflectionKind.Interface | ReflectionKind.TypeAlias,
 };
 
+/** A name in a signature that may be that of a type. */
+const TYPE_NAME = /(?<![\w"])[A-Z]\w+/g;
+
 /** Chooses the heading under which a member of a long type is listed. Headings appear in the order of `titles`. */
 export interface Grouping {
   readonly titles: readonly string[];
   titleOf(member: DeclarationReflection): string | undefined;
 }
 
-/** The page of a module. `groupings` is by the name of a type. Such a type also lists what it inherits. */
-export function apiPage(
-  module: DeclarationReflection,
-  groupings: Readonly<Record<string, Grouping>>,
-): string {
+/** The exports that a page treats specially, by name. */
+export interface Layout {
+  /** Types whose members stand under headings. Such a type also lists what it inherits. */
+  readonly groupings?: Readonly<Record<string, Grouping>>;
+  /** Types that have a schema among the local API's responses. */
+  readonly responses?: ReadonlySet<string>;
+}
+
+const RESPONSES_NOTE = [
+  "Both an agent's methods and the [local API](../reference/local-api.md) return these types. Each entry here names the fields.",
+  "[The schemas of the responses](../../packages/node-agent/src/api/responses.json) give each field's type and meaning, under the same names.",
+  'Your editor shows both, and an agent serves the schemas at `/openapi.json`.',
+].join('\n');
+
+/** The page of a module. */
+export function apiPage(module: DeclarationReflection, layout: Layout = {}): string {
+  const isResponse = (one: DeclarationReflection): boolean =>
+    one.kindOf(ReflectionKind.Interface) && layout.responses?.has(one.name) === true;
+  const exportsOf = (kind: ReflectionKind): readonly DeclarationReflection[] =>
+    module.getChildrenByKind(kind).sort((a, b) => a.name.localeCompare(b.name));
   const sections = Object.entries(SECTIONS).flatMap(([title, kind]) => {
-    const exports = module.getChildrenByKind(kind).sort((a, b) => a.name.localeCompare(b.name));
-    const entries = exports.flatMap((one) => entry(one, groupings[one.name]));
+    const exports = exportsOf(kind).filter((one) => !isResponse(one));
+    const entries = exports.flatMap((one) => entry(one, layout.groupings?.[one.name]));
     return entries.length > 0 ? [`## ${title}`, ...entries] : [];
   });
+  const responses = exportsOf(ReflectionKind.Interface).filter(isResponse).flatMap(responseEntry);
+  if (responses.length > 0) sections.push('## Responses', RESPONSES_NOTE, ...responses);
   const parts = [`# @hedgerow/${module.name}`, commentOf(module), reExports(module), ...sections];
   return `${parts.filter((part) => part !== '').join('\n\n')}\n`;
 }
@@ -66,9 +87,24 @@ function entry(one: DeclarationReflection, grouping?: Grouping): readonly string
       ]),
     ];
   if (grouping !== undefined) return [heading, commentOf(one), ...groups(one, grouping)];
-  const own = (one.children ?? []).filter((member) => !isDescribedElsewhere(member));
-  const members = [...own.flatMap(memberItems), ...describedFields(one)];
+  const members = [...ownMembers(one).flatMap(memberItems), ...describedFields(one)];
   return [heading, declaration(one), commentOf(one), list(members)];
+}
+
+/** The paragraphs of a response. */
+function responseEntry(one: DeclarationReflection): readonly string[] {
+  const fields = ownMembers(one).map(fieldName);
+  return [`### ${one.name}`, declaration(one), commentOf(one), fields.join(', ')];
+}
+
+/** The name of a field, with the fields of its unnamed object type in parentheses, or else linked to its exported type. */
+function fieldName(field: DeclarationReflection): string {
+  const name = `\`${memberName(field)}\``;
+  const nested = unnamedObjects(field).flatMap(({ children = [] }) => children.map(fieldName));
+  if (nested.length > 0) return `${name} (${nested.join(', ')})`;
+  const typeNames = String(field.type).match(TYPE_NAME) ?? [];
+  const [target] = typeNames.flatMap((typeName) => exportedType(typeName, field) ?? []);
+  return target === undefined ? name : `[${name}](${linkTo(target, field)})`;
 }
 
 function groups(type: DeclarationReflection, { titles, titleOf }: Grouping): readonly string[] {
@@ -92,15 +128,31 @@ function declaration(one: DeclarationReflection): string {
   return text === one.name ? '' : code(text, one);
 }
 
-/** True if an exported interface or base class has the member. */
-function isDescribedElsewhere(member: DeclarationReflection): boolean {
+/** The members that no exported interface or base class describes. */
+function ownMembers(type: DeclarationReflection): readonly DeclarationReflection[] {
+  return (type.children ?? []).filter((member) => !isDescribedElsewhere(member, type));
+}
+
+function isDescribedElsewhere(member: DeclarationReflection, type: DeclarationReflection): boolean {
   const origin = (member.inheritedFrom ?? member.implementationOf)?.reflection;
-  return origin !== undefined && origin.parent !== member.parent;
+  if (origin !== undefined && origin.parent !== type) return true;
+  // TypeDoc does not resolve every inherited member, so the bases are searched for its name too.
+  const bases = (type.extendedTypes ?? []).flatMap((base) =>
+    base.type === 'reference' ? (base.reflection ?? []) : [],
+  );
+  return (
+    member.inheritedFrom !== undefined &&
+    bases.some((base) => base.getChildByName([member.name]) !== undefined)
+  );
+}
+
+function memberName({ name, flags }: DeclarationReflection): string {
+  return flags.isOptional ? `${name}?` : name;
 }
 
 /** A list item for a property, or for each signature of a method. */
 function memberItems(member: DeclarationReflection): readonly string[] {
-  const name = member.name + (member.flags.isOptional ? '?' : '');
+  const name = memberName(member);
   const prefix = member.flags.isStatic ? 'static ' : '';
   if (member.signatures !== undefined)
     return member.signatures.map((call) => item(prefix + signatureText(name, call), call));
@@ -116,18 +168,34 @@ function item(text: string, one: DeclarationReflection | SignatureReflection): s
 
 /** List items for the fields of unnamed object types that have a comment. The signature already shows their types. */
 function describedFields(one: DeclarationReflection | SignatureReflection): readonly string[] {
-  const items = new Set<string>();
+  const fields = unnamedObjects(one).flatMap(({ children = [] }) => children);
+  const items = fields.flatMap((field) => {
+    const comment = commentOf(field.signatures?.[0] ?? field).replaceAll(/\s+/g, ' ');
+    // The variants of a union share the name of their tag, so only its value tells them apart.
+    const label = isTag(field) ? `${field.name}: ${field.type}` : field.name;
+    return [...(comment === '' ? [] : [`- \`${label}\`: ${comment}`]), ...describedFields(field)];
+  });
+  return [...new Set(items)];
+}
+
+/** True for the first field of an object if its type consists of literal strings. */
+function isTag(field: DeclarationReflection): boolean {
+  const isFirst = (field.parent as DeclarationReflection).children?.[0] === field;
+  return isFirst && String(field.type).startsWith('"');
+}
+
+/** The object types without a name in a type or a signature, but not those nested in them. */
+function unnamedObjects(
+  one: DeclarationReflection | SignatureReflection,
+): readonly DeclarationReflection[] {
+  const objects: DeclarationReflection[] = [];
   const visitor = makeRecursiveVisitor({
-    reflection({ declaration: { children = [] } }) {
-      for (const field of children) {
-        const comment = commentOf(field.signatures?.[0] ?? field).replaceAll(/\s+/g, ' ');
-        if (comment !== '') items.add(`- \`${field.name}\`: ${comment}`);
-        for (const nested of describedFields(field)) items.add(nested);
-      }
+    reflection({ declaration }) {
+      objects.push(declaration);
     },
   });
   for (const type of typesOf(one)) type.visit(visitor);
-  return [...items];
+  return objects;
 }
 
 function typesOf(one: DeclarationReflection | SignatureReflection): readonly SomeType[] {
@@ -157,7 +225,7 @@ function code(signature: string, from: Reflection): string {
   // TypeDoc omits the fields of other packages' types, which can leave a union of equal objects.
   const text = signature.replaceAll(/(\{[^{}]*\})( \| \1)+/g, '$1');
   const escaped = text.replaceAll(/[<[\]*_`\\]/g, '\\$&');
-  const linked = escaped.replaceAll(/(?<![\w"])[A-Z]\w+/g, (name) => {
+  const linked = escaped.replaceAll(TYPE_NAME, (name) => {
     const target = exportedType(name, from);
     return target === undefined || target === from ? name : `[${name}](${linkTo(target, from)})`;
   });

@@ -3,15 +3,18 @@
 import { fileURLToPath } from 'node:url';
 import {
   Application,
+  Converter,
   type DeclarationReflection,
   Logger,
   LogLevel,
   type ProjectReflection,
   ReflectionKind,
   type TypeDocOptions,
+  TypeScript,
 } from 'typedoc';
-import { apiPage, commentOf, type Grouping } from './apiPage.ts';
+import { apiPage, commentOf, type Grouping, type Layout } from './apiPage.ts';
 import { publicEntries } from './entries.ts';
+import { responseNames } from './responseSchemas.ts';
 
 /** Where the pages lie. */
 export const folder: string = fileURLToPath(new URL('../../docs/api/', import.meta.url));
@@ -80,6 +83,7 @@ const options: TypeDocOptions = {
 export async function apiPages(): Promise<ApiDocs> {
   const app = await Application.bootstrap(options);
   const warnings = collectWarnings(app);
+  keepRestElements(app);
   const project = await app.convert();
   if (project === undefined)
     throw new Error(`TypeDoc cannot read the code: ${[...warnings].join('\n')}`);
@@ -87,9 +91,25 @@ export async function apiPages(): Promise<ApiDocs> {
   validate(app, project);
   nameParameters(project);
   const pages = new Map([['README.md', `${NOTE}\n${indexPage(modules)}`]]);
+  const layouts: Readonly<Record<string, Layout>> = {
+    'node-agent': { groupings: { Agent: agentTasks }, responses: responseNames() },
+  };
   for (const module of modules)
-    pages.set(`${module.name}.md`, `${NOTE}\n${apiPage(module, { Agent: agentTasks })}`);
+    pages.set(`${module.name}.md`, `${NOTE}\n${apiPage(module, layouts[module.name])}`);
   return { pages, warnings: [...warnings] };
+}
+
+/** TypeDoc prints the return type `[A, ...A[]]` as a pair, unless it converts the type as it is written. */
+function keepRestElements({ converter }: Application): void {
+  converter.on(Converter.EVENT_CREATE_SIGNATURE, (context, signature, declaration) => {
+    const written = declaration?.type;
+    if (
+      written !== undefined &&
+      TypeScript.isTypeNode(written) &&
+      written.getText().includes('...')
+    )
+      signature.type = converter.convertType(context.withScope(signature), written);
+  });
 }
 
 /** Names the modules as programs import them, and sorts them for the index. */

@@ -1,4 +1,5 @@
 // The JSON Schemas of the local API's responses, generated from their types and comments.
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createGenerator } from 'ts-json-schema-generator';
 import { root } from './entries.ts';
@@ -21,6 +22,11 @@ export function responseSchemas(): string {
   const $comment = 'Written by `npm run api` from the type `Responses` in operations.ts.';
   const all = { $comment, routes: properties, schemas: definitions };
   return `${JSON.stringify(all, forOpenApi, 2)}\n`;
+}
+
+/** The names of the types that `responsesFile` describes. */
+export function responseNames(): ReadonlySet<string> {
+  return new Set(Object.keys(JSON.parse(readFileSync(responsesFile, 'utf8')).schemas));
 }
 
 /** Points references at the document's components, and marks integers. */

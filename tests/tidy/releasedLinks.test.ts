@@ -4,7 +4,7 @@
 import { expect, it } from 'vitest';
 import { sectionAt } from './anchors.ts';
 
-/** The links of the releases from 0.1.2 to 0.7.0 below `docs/`, each with phrases of the steps that it must lead to. */
+/** The links of the releases from 0.1.2 to 0.8.0 below `docs/`, each with phrases of the steps that it must lead to. */
 const released: Readonly<Record<string, readonly string[]>> = {
   'how-to/cni-runtimes.md': ['.conflist', 'hedgerow install --bin-dir'],
   'how-to/install.md': ['npm install -g', 'apt install'],
@@ -104,6 +104,10 @@ const released: Readonly<Record<string, readonly string[]>> = {
   'how-to/embed-agent.md': ['createAgent'],
   'how-to/simulator.md': ['@hedgerow/core/testing'],
   'reference/membership.md#a-token-on-a-member': ['destroyed', 'hedgerow token create'],
+  'reference/pools.md#a-range-for-each-host': ['`subnet=block`', '--range', 'grow'],
+  'reference/ranges.md': ['openRanges', '## Methods'],
+  'reference/ranges.md#hosts-in-the-list': ['`mixed-kinds`', '`unlisted-ranges`'],
+  'how-to/replicas.md': ['replicas', '## What a start does'],
 };
 
 it.each(Object.entries(released))(
