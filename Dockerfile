@@ -4,11 +4,11 @@
 #   docker build --target packages --output dist/packages .     all packages
 #   docker build --target checkout -t hedgerow-checkout .       an image for `npm run demo` and `npm test`
 
-ARG BASE=debian:bookworm-slim
+ARG BASE=node:26-bookworm-slim
 
 FROM $BASE AS tools
 RUN apt-get update && apt-get install -y --no-install-recommends \
-    ca-certificates curl gcc git iproute2 libc6-dev make nodejs npm procps xz-utils
+    ca-certificates curl gcc git iproute2 libc6-dev make procps xz-utils
 WORKDIR /hedgerow
 
 FROM tools AS checkout

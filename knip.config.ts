@@ -14,8 +14,6 @@ const config: KnipConfig = {
   workspaces: {
     '.': {
       entry: [
-        'scripts/run.mjs',
-        // Started by .ci/run.
         // Started by scripts/tasks.mjs.
         'scripts/{package/prepare,package/prepareLibrary,release/main,test/soak}.ts',
         // Loaded by vitest.

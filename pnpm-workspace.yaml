@@ -27,3 +27,6 @@ patchedDependencies:
   "@libp2p/peer-store@12.0.39": scripts/patches/@libp2p__peer-store@12.0.39.patch
   # The decoders would throw an exception, with its stack trace, at the end of every chunk and for every length over one byte.
   "@libp2p/utils@7.4.9": scripts/patches/@libp2p__utils@7.4.9.patch
+# pnpm refuses a release on its first day unless it is listed here.
+minimumReleaseAgeExclude:
+  - zod@4.7.4

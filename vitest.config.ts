@@ -2,15 +2,12 @@ import path from 'node:path';
 import { defineConfig, type TestUserConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { Admission } from './scripts/test/admission.ts';
-import { exitOnOldNode } from './scripts/test/checkNode.mjs';
 import { isolatedPool } from './scripts/test/isolatedPool.ts';
 import { startOrder } from './scripts/test/order.ts';
 import { testFiles } from './scripts/test/tiers.mjs';
 import { compileCache as env } from './tests/support/compileCache.ts';
 import { goSettings } from './tests/support/goSettings.ts';
 import { patienceMs } from './tests/support/patience.ts';
-
-exitOnOldNode();
 
 /**
  * Node loads these modules itself, once per worker, with a large young generation. Simulations then take a third less

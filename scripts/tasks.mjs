@@ -82,7 +82,7 @@ function taskOf(program, runner) {
 async function installHook(tools) {
   if (process.env.CI || !existsSync(join(root, '.git'))) return 0;
   const folder = 'tools/hooks';
-  await setUpTool(tools, folder);
+  await setUpTool(folder);
   const lefthook = join(root, folder, 'node_modules', '.bin', 'lefthook');
   await runAttached(lefthook, ['install'], { cwd: root, env: tools.env });
   return 0;
@@ -163,17 +163,17 @@ async function buildForPackages(tools, args) {
 }
 
 async function runTool(tools, program, args) {
-  await setUpTool(tools, dirname(program));
+  await setUpTool(dirname(program));
   return run(tools, program, args);
 }
 
-/** Node runs TypeScript by itself, but before 22.18 only when asked. */
 function run(tools, program, args) {
-  const stripsTypes = tools.node !== process.execPath || process.features.typescript;
-  const flags = stripsTypes ? [] : ['--experimental-strip-types'];
-  flags.push('--disable-warning=ExperimentalWarning', '--conditions=hedgerow-source');
-  return runAttached(tools.node, [...flags, join(root, program), ...args], {
-    cwd: root,
-    env: tools.env,
-  });
+  return runAttached(
+    process.execPath,
+    ['--conditions=hedgerow-source', join(root, program), ...args],
+    {
+      cwd: root,
+      env: tools.env,
+    },
+  );
 }

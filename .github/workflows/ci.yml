@@ -14,7 +14,7 @@ jobs:
     timeout-minutes: 90
     # .ci/run needs root on Debian 12. Its test hosts need namespaces, loop devices, and overlays outside the container's own.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --privileged --init --cgroupns=host
       volumes:
         - /dev:/dev
@@ -40,5 +40,5 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
       - run: npm run vitest -- run packages/node-agent/src/library packages/node-agent/src/ranges packages/node-agent/src/ipam tests/agents/rangeMethods.test.ts tests/agents/ipam.slow.test.ts

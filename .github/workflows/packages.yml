@@ -11,7 +11,7 @@ jobs:
   build:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
-    container: node:24-bookworm
+    container: node:26-bookworm
     steps:
       - uses: actions/checkout@v6
       - run: git config --system --add safe.directory '*'
@@ -76,7 +76,7 @@ jobs:
           name: packages
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
           registry-url: ${{ vars.PUBLISH_NPM }}
       - name: Publish the library and its three packages
         env:

@@ -207,7 +207,7 @@ export class Fleet {
     role: 'sponsor' | 'member',
     tokens: readonly string[],
   ): Promise<void> {
-    for (let remaining = count; remaining > 0; ) {
+    for (let remaining = count; remaining > 0;) {
       const wave = Math.min(remaining, maxWaveSize, 2 * this.#members.size);
       await this.#start(await this.#admit(wave, role, tokens));
       remaining -= wave;

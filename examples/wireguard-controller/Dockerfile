@@ -1,4 +1,4 @@
-FROM node:24-slim
+FROM node:26-slim
 # A new Docker volume takes its owner from this folder.
 RUN mkdir /data && chown 1000:1000 /data
 COPY . /app

@@ -18,42 +18,42 @@ const PACKAGES = ['packages/core', 'packages/cni', 'packages/node-agent'];
  * Type-checks, compiles and bundles. Throws a Failure that shows what the compiler said. `args` go to the
  * plugin's build: `--arm64` makes its executable for that processor too.
  */
-export async function build({ node, env }, args = []) {
-  await buildLibraries({ node, env });
-  await bundleAgent(node, env);
-  await buildPlugin(node, env, args);
+export async function build({ env }, args = []) {
+  await buildLibraries({ env });
+  await bundleAgent(env);
+  await buildPlugin(env, args);
 }
 
 /** The build of each package, with what it imports. */
 export const PACKAGE_BUILDS = {
   core: ({ env }) => checkTypes(env, ['packages/core']),
-  async cni({ node, env }) {
+  async cni({ env }) {
     await checkTypes(env, ['packages/core', 'packages/cni']);
     stampCompiledPlugin();
-    await buildPlugin(node, env, []);
+    await buildPlugin(env, []);
   },
-  async 'node-agent'({ node, env }) {
+  async 'node-agent'({ env }) {
     await checkTypes(env, ['packages/core', 'packages/node-agent']);
-    await bundleLibrary(node, env);
-    await bundleAgent(node, env);
+    await bundleLibrary(env);
+    await bundleAgent(env);
   },
 };
 
 /** The part of the build that the libraries need. It uses no C compiler and no Debian mirror. */
-export async function buildLibraries({ node, env }) {
+export async function buildLibraries({ env }) {
   await checkTypes(env);
   stampCompiledPlugin();
-  await bundleLibrary(node, env);
+  await bundleLibrary(env);
 }
 
 /**
  * Builds only the agent and the plugin, both of which are bundled from the sources. It keeps a static plugin up to date,
  * but does not make the first one, which takes minutes.
  */
-export async function buildForDemo({ node, env }) {
-  await bundleAgent(node, env);
-  if (hasStaticPlugin()) return buildPlugin(node, env, []);
-  await buildPlugin(node, env, ['--node']);
+export async function buildForDemo({ env }) {
+  await bundleAgent(env);
+  if (hasStaticPlugin()) return buildPlugin(env, []);
+  await buildPlugin(env, ['--node']);
   log('the demo runs the plugin on Node; `npm run build` makes the faster static executable');
 }
 
@@ -74,7 +74,7 @@ export async function checkTypes(env, packages = PACKAGES) {
   await whenChanged(inputs, () => step('compiling the packages', compile));
 }
 
-async function bundleLibrary(node, env) {
+async function bundleLibrary(env) {
   // As deep as the modules that find the plugin by a relative path.
   const folder = join(root, 'packages/node-agent/dist/bundle/esm');
   const inputs = {
@@ -83,11 +83,11 @@ async function bundleLibrary(node, env) {
     outputs: [folder],
   };
   const script = join(root, 'scripts', 'build', 'bundleLibrary.mjs');
-  const bundle = () => runQuietly(node, [script, folder], { cwd: root, env });
+  const bundle = () => runQuietly(process.execPath, [script, folder], { cwd: root, env });
   await whenChanged(inputs, () => step('bundling the library', bundle));
 }
 
-async function bundleAgent(node, env) {
+async function bundleAgent(env) {
   if (!existsSync(join(root, 'packages/node-agent/src/cli/main.ts'))) return log('no agent yet');
   const script = join(root, 'scripts', 'build', 'bundleAgent.mjs');
   const bundles = PROGRAM_FILES.map((name) => join(dist, 'lib', name));
@@ -97,9 +97,9 @@ async function bundleAgent(node, env) {
     outputs: [...bundles, AGENT_PACKAGES],
   };
   const launcher = join(dist, 'bin', 'hedgerow');
-  writeLauncher(launcher, node);
+  writeLauncher(launcher, process.execPath);
   const bundle = async () => {
-    await runQuietly(node, [script, join(dist, 'lib')], { cwd: root, env });
+    await runQuietly(process.execPath, [script, join(dist, 'lib')], { cwd: root, env });
     await warmCodeCache(launcher, env);
   };
   await whenChanged(inputs, () => step('bundling the agent', bundle));
@@ -112,9 +112,9 @@ async function warmCodeCache(launcher, env) {
 }
 
 /** The plugin's script decides what has to be done again, as it depends on the machine's tools, and says what it does. */
-async function buildPlugin(node, env, args) {
+async function buildPlugin(env, args) {
   const script = join(root, 'scripts', 'buildPlugin.mjs');
   if (!existsSync(script)) return log('no plugin yet');
-  const code = await runAttached(node, [script, ...args], { cwd: root, env });
+  const code = await runAttached(process.execPath, [script, ...args], { cwd: root, env });
   if (code !== 0) throw new Failure('The plugin was not built; the reason is above.');
 }

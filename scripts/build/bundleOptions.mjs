@@ -90,7 +90,7 @@ const lazyModulesPlugin = {
 export const commonOptions = {
   bundle: true,
   platform: 'node',
-  target: 'node22',
+  target: 'node26',
   format: 'esm',
   conditions: ['hedgerow-source'],
   sourcemap: 'linked',

@@ -68,7 +68,7 @@ heap=
  * CPU than several. Most other V8 flags would make V8 reject the code cache of Node's own modules: start.mjs sets those.
  */
 export const NODE_FLAGS =
-  '--min-semi-space-size=2 --max-semi-space-size=2 --no-parallel-scavenge --no-concurrent-marking --disable-warning=ExperimentalWarning';
+  '--min-semi-space-size=2 --max-semi-space-size=2 --no-parallel-scavenge --no-concurrent-marking';
 
 /** The text of the launcher. `node` is a word of sh, in which `$here` is the launcher's real directory. */
 export function launcherText(node) {
@@ -80,8 +80,8 @@ fi
 node=${node}
 if [ ! -x "$node" ]; then
   node=node
-  "$node" -e 'require("node:sqlite")' 2>/dev/null || {
-    echo "hedgerow: needs Node 22.18 or later: the one it was built with is gone, or cannot be run by this user, and '$(command -v node || echo none)' is too old. Install a newer Node, or build again." >&2
+  "$node" -e 'process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)' 2>/dev/null || {
+    echo "hedgerow: needs Node 26 or later: the one it was built with is gone, or cannot be run by this user, and '$(command -v node || echo none)' is too old. Install a newer Node, or build again." >&2
     exit 1
   }
 fi

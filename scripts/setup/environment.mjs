@@ -3,7 +3,7 @@
 
 import { accessSync, constants, existsSync } from 'node:fs';
 import { homedir } from 'node:os';
-import { delimiter, join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
 import { cache, root } from './paths.mjs';
 
 const SYSTEM_CERTIFICATES = [
@@ -15,10 +15,10 @@ const SYSTEM_CERTIFICATES = [
 /** Options of the npm command that started us, such as `npm install -g`. They must not apply to our own installs. */
 const OUTER_NPM = /^npm_config_(global|location|dry_run|force|json|omit|include)$/i;
 
-/** Environment with `directories` and the workspace's own programs first in PATH. */
-export function environment(directories) {
+/** Environment with this Node and the workspace's own programs first in PATH. */
+export function environment() {
   const path = [
-    ...directories,
+    dirname(process.execPath),
     join(root, 'node_modules', '.bin'),
     process.env.PATH ?? '/usr/bin:/bin',
   ];

@@ -1,11 +1,11 @@
-// Brings a tree from "cloned" to "everything installed": Node, pnpm, dependencies. Quick when done before.
+// Brings a tree from "cloned" to "everything installed": pnpm and the dependencies. Quick when done before.
 
-import { basename, dirname, join } from 'node:path';
+import { basename, join } from 'node:path';
 import { environment, installEnvironment, isHomeWritable } from './environment.mjs';
 import { filesBelow, fingerprint, whenChanged } from './fingerprint.mjs';
 import { cache, root } from './paths.mjs';
 import { runQuietly, step } from './progress.mjs';
-import { findNode, findPnpm } from './tools.mjs';
+import { findPnpm } from './tools.mjs';
 
 const MANIFESTS = [
   'package.json',
@@ -19,20 +19,19 @@ const MANIFESTS = [
   'packages/node-agent/package.json',
 ];
 
-/** Returns the Node to use and the environment to run everything in. */
+/** Returns the environment to run everything in. */
 export async function setUp() {
-  const node = await findNode();
   // What only one command needs is a third of all packages: the others need not wait for it.
-  await installOnce(node, 'installed', '.', '!./tools/*');
-  return { node, env: environment([dirname(node)]) };
+  await installOnce('installed', '.', '!./tools/*');
+  return { env: environment() };
 }
 
 /** Brings the packages of one folder of `tools/` as well. */
-export async function setUpTool({ node }, folder) {
-  await installOnce(node, `${basename(folder)}-installed`, folder, `./${folder}`);
+export async function setUpTool(folder) {
+  await installOnce(`${basename(folder)}-installed`, folder, `./${folder}`);
 }
 
-async function installOnce(node, stamp, folder, filter) {
+async function installOnce(stamp, folder, filter) {
   // `npm install` in a checkout removes this link, because package.json does not name it.
   const link = join(root, 'node_modules', '@hedgerow', 'core');
   const inputs = {
@@ -44,12 +43,12 @@ async function installOnce(node, stamp, folder, filter) {
       link,
     ],
   };
-  await whenChanged(inputs, () => installDependencies(node, filter));
+  await whenChanged(inputs, () => installDependencies(filter));
 }
 
-async function installDependencies(node, filter) {
+async function installDependencies(filter) {
   const pnpm = await findPnpm();
-  const env = installEnvironment(environment([dirname(node)]));
+  const env = installEnvironment(environment());
   // Nobody can answer a question here, and the lock file says all there is to say.
   const args = ['install', '--frozen-lockfile', '--config.confirm-modules-purge=false'];
   if (!isHomeWritable()) args.push('--store-dir', join(cache, 'pnpm-store'));

@@ -1,7 +1,6 @@
 // Assigns every test file to one of three tiers: quick (`npm test`), system and soak.
 
-// Node 20 has no `globSync`, and must be able to load this module: see checkNode.mjs.
-import fs, { readFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../setup/paths.mjs';
 
@@ -20,7 +19,7 @@ export function tierOf(file) {
  */
 export function testFiles(tier) {
   const patterns = ['packages/*/{src,page}/**/*.test.ts', 'tests/*/**/*.test.ts'];
-  const all = fs.globSync(patterns, { cwd: root, exclude: ['**/node_modules'] }).sort();
+  const all = globSync(patterns, { cwd: root, exclude: ['**/node_modules'] }).sort();
   if (tier === undefined) return all;
   return all.filter(
     (file) => tierOf(file) === tier || (tier === 'soak' && (isSampled(file) || isReseeded(file))),

@@ -2,7 +2,7 @@
 
 import { NameLog } from '@hedgerow/core/internal/nameLog';
 import { type Ipam, must, openIpam } from '@hedgerow/node-agent';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, expect, test, vi } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
 import { createHome } from '../support/testNode.ts';
@@ -57,9 +57,9 @@ async function rowsOf(ipam: Ipam): Promise<object[]> {
   return rows.map((row) => ({ ...row, poolDefinitions: undefined }));
 }
 
-test('every export can be imported in full into a new cluster, and a dry run predicts the result', () =>
-  fc.assert(
-    fc.asyncProperty(
+test('every export can be imported in full into a new cluster, and a dry run predicts the result', async () =>
+  await fc.assert(
+    fc.property(
       settings,
       laterSettings,
       fc.constantFrom('json', 'csv'),

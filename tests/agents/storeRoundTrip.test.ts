@@ -1,6 +1,6 @@
 // The database returns every legal id, name and value as it was written. The simulator cannot show that, because it has a disk of its own.
 import { must } from '@hedgerow/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import * as legal from '../../packages/core/src/codec/estates.fixture.ts';
 import {
@@ -60,7 +60,7 @@ interface RoundTrip<Value> {
 
 /** Writes each generated value into a new database, and checks it after reopening that. */
 function roundTrip<Value>(values: fc.Arbitrary<Value>, trip: RoundTrip<Value>): Promise<void> {
-  const property = fc.asyncProperty(values, async (value) => {
+  const property = fc.property(values, async (value) => {
     const stores = new TestStores();
     try {
       must(createStore(stores.directory, { ...contents, ...trip.create?.(value) }));

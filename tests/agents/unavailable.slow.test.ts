@@ -4,7 +4,7 @@ import { must } from '@hedgerow/core';
 import { formatAddress, parseAddress, prefixOf } from '@hedgerow/core/address';
 import { encodeEntry, signProperties } from '@hedgerow/core/internal/entries';
 import type { Agent } from '@hedgerow/node-agent';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { createMetrics } from '../../packages/node-agent/src/api/metrics.ts';
 import type * as findings from '../../packages/node-agent/src/containers/findings.ts';
@@ -159,7 +159,7 @@ async function compare(node: EmbeddedNode, { all, blocks }: Scenario): Promise<v
 }
 
 test('addr show, the block listing, the totals and the metrics agree with what the plugin allocates', async () => {
-  const agrees = fc.asyncProperty(scenarios, async (scenario) => {
+  const agrees = fc.property(scenarios, async (scenario) => {
     const cleanup = createCleanup();
     try {
       await compare(await arrange(cleanup, scenario), scenario);

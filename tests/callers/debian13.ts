@@ -4,7 +4,7 @@ import { debianRoot } from '../support/debianRoot.ts';
 
 const packages = [
   ...['podman', 'netavark', 'crun', 'containernetworking-plugins', 'iptables', 'nftables'],
-  ...['iproute2', 'iputils-ping', 'busybox-static', 'libstdc++6', 'mount', 'procps'],
+  ...['iproute2', 'iputils-ping', 'busybox-static', 'libatomic1', 'libstdc++6', 'mount', 'procps'],
 ];
 
 /** The prerequisites of these tests, which run only on request. */

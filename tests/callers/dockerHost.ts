@@ -26,7 +26,7 @@ export type Suite = 'forky' | 'trixie';
 /** The bare hosts of tests/packages use the same root, and need the last line. */
 export const packages: readonly string[] = [
   ...['docker.io', 'docker-cli', 'docker-compose', 'crun', 'iptables', 'nftables'],
-  ...['iproute2', 'busybox-static', 'libstdc++6', 'mount', 'procps', 'systemd'],
+  ...['iproute2', 'busybox-static', 'libatomic1', 'libstdc++6', 'mount', 'procps', 'systemd'],
   ...['podman', 'netavark', 'containernetworking-plugins'],
 ];
 

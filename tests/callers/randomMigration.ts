@@ -189,7 +189,7 @@ async function migrateAll(run: Run, hasFailed: () => boolean): Promise<void> {
 /** Starts containers on an imported machine until it has no address left or exceeds its old subnet, then ends them. */
 async function fill(run: Run, machine: Machine): Promise<void> {
   const before = new Set(run.live.keys());
-  for (let count = 0; count < 14 && (await start(run, machine)); ) count += 1;
+  for (let count = 0; count < 14 && (await start(run, machine));) count += 1;
   for (const [address, container] of run.live)
     if (container.machine === machine && !before.has(address)) await stop(run, address, container);
 }
@@ -266,7 +266,7 @@ async function finish(run: Run): Promise<void> {
   const earlier = [...run.live];
   await Promise.all(
     run.machines.map(async (machine) => {
-      for (let [started, failed] = [0, 0]; started < 3; ) {
+      for (let [started, failed] = [0, 0]; started < 3;) {
         if (await start(run, machine)) started += 1;
         else if (++failed > 10) {
           await mustRunScript(run, machine, 'hedgerow status; hedgerow map');

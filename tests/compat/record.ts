@@ -119,11 +119,16 @@ async function recordMessages({ tree }: ReleaseBuild): Promise<NonNullable<Recor
   const protocols = await import(
     join(tree, 'packages/node-agent/dist/member/transport/protocols.js')
   );
-  const encoded = messages.flatMap(([, arbitrary]: readonly unknown[]) =>
-    sample(arbitrary, { seed: 1, numRuns: 30 })
-      .map((message: unknown) => Buffer.from(encodeMessage(message)).toString('base64'))
-      .sort((one: string, other: string) => one.length - other.length)
-      .filter((_: string, at: number) => at % 10 === 0),
+  const drawn: unknown[][] = await Promise.all(
+    messages.map(([, arbitrary]: readonly unknown[]) =>
+      sample(arbitrary, { seed: 1, numRuns: 30 }),
+    ),
+  );
+  const encoded = drawn.flatMap((samples) =>
+    samples
+      .map((message) => Buffer.from(encodeMessage(message)).toString('base64'))
+      .sort((one, other) => one.length - other.length)
+      .filter((_, at) => at % 10 === 0),
   );
   for (const message of sampleMessages) {
     const bytes = encodeMessage(message);

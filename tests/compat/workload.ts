@@ -82,7 +82,7 @@ export class Workload {
   }
 
   async #exhaust(node: TestNode): Promise<void> {
-    for (let hasFree = true; hasFree; ) hasFree = (await this.tryStart(node, 500)) !== undefined;
+    for (let hasFree = true; hasFree;) hasFree = (await this.tryStart(node, 500)) !== undefined;
   }
 
   /** The live addresses of a node, sorted. */

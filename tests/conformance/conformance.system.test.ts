@@ -47,7 +47,7 @@ if (isSoak())
   describe("the conformance suite's command line", () => {
     const main = fileURLToPath(new URL('main.ts', import.meta.url));
     const suite = (...args: readonly string[]): ReturnType<typeof run> =>
-      run(process.execPath, ['--disable-warning=ExperimentalWarning', main, ...args], {
+      run(process.execPath, [main, ...args], {
         env: compileCache,
       });
     const config = fileURLToPath(new URL('subjects/static.json', import.meta.url));

@@ -24,7 +24,7 @@ Each rule has a level:
 
 const FOOT = `## Test your own plugin
 
-The suite needs only Node 22.18 or later, and runs from a copy of its folder. With strace, it also checks plugins that are killed part-way.
+The suite needs only Node 26 or later, and runs from a copy of its folder. With strace, it also checks plugins that are killed part-way.
 
 \`\`\`sh
 node tests/conformance/main.ts --plugin /opt/cni/bin/my-ipam --config my-ipam.json

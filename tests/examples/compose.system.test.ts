@@ -48,7 +48,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))(
       startService(cleanup, host, 'dockerd', ['dockerd', ...flags], env);
       await createNodeRootfs(join(home, 'node'));
       await until('dockerd answers', () => type('docker version'));
-      await type(`tar -C ${home}/node -c . | docker import - node:24-slim`);
+      await type(`tar -C ${home}/node -c . | docker import - node:26-slim`);
       await type(readme.after('Build the image:'));
       client = new ControllerClient(network.enter, replicas, controller.token);
     });

@@ -1,5 +1,5 @@
 // The index of present members and their zones is updated entry by entry, and must equal a scan of all members.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import {
   forceForgetProof,
@@ -30,8 +30,8 @@ const entry = fc.oneof(
   member.map((each) => forceForgetProof(each, 'a')),
 );
 
-it('the index of present members and zones matches a full scan, for entries in any order', () => {
-  fc.assert(
+it('the index of present members and zones matches a full scan, for entries in any order', async () => {
+  await fc.assert(
     fc.property(fc.array(entry, { maxLength: 16 }), (entries) => {
       const set = emptyReplica('a');
       for (const each of entries) {

@@ -1,8 +1,8 @@
-// Podman builds the Dockerfile with the commands of docs/how-to/install.md. The base image comes from debootstrap, so the
+// Podman builds the Dockerfile with the commands of docs/how-to/install.md. The base image is debootstrap's with this Node, so the
 // test needs no container registry. The layers stay in .cache/dockerfile.
 
 import { cpSync, existsSync, globSync, mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { cache, root } from '../../scripts/setup/paths.mjs';
 import { createRootfs } from '../callers/callerSetup.ts';
@@ -23,7 +23,7 @@ const needs = { root: true, netns: true, binaries: ['podman', 'crun', 'debootstr
 /** A first build compiles and compresses everything, beside three other test files. */
 const timeout = 3_600_000;
 const store = join(cache, 'dockerfile');
-const base = 'debian:bookworm-slim';
+const base = 'node:26-bookworm-slim';
 
 /** The build steps use this machine's network, and need no control groups. */
 const dockerAsPodman = `docker() {
@@ -43,9 +43,20 @@ function type(script: string): Promise<RunResult> {
   });
 }
 
-/** Adds this machine's certificate authorities and npm registry, which a company's own base image would have. */
+/** Adds this machine's Node, and its certificate authorities and npm registry, which a company's own base image would have. */
 async function importBase(folder: string): Promise<void> {
   await mustRun('cp', ['-a', await bootstrappedDebian(), folder]);
+  const prefix = dirname(dirname(process.execPath));
+  const nodeFiles = ['bin/node', 'bin/npm', 'lib/node_modules/npm'];
+  await mustRun('env', [
+    '-C',
+    prefix,
+    'cp',
+    '-a',
+    '--parents',
+    ...nodeFiles,
+    `${folder}/usr/local`,
+  ]);
   const authorities = '/usr/local/share/ca-certificates';
   if (existsSync(authorities))
     cpSync(authorities, join(folder, authorities), { recursive: true, dereference: true });

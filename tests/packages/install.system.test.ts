@@ -88,7 +88,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('packages', () 
       const bill = JSON.parse(readFileSync(join(documents, 'sbom.cdx.json'), 'utf8'));
       const names = bill.components.map(({ name }: { name: string }) => name);
       expect(names).toEqual(
-        expect.arrayContaining(['node', 'libp2p', 'quickjs', 'libstdc++6', 'libc6']),
+        expect.arrayContaining(['node', 'libp2p', 'quickjs', 'libatomic1', 'libstdc++6', 'libc6']),
       );
       const licences = gunzipSync(
         readFileSync(join(documents, 'third-party-licences.gz')),

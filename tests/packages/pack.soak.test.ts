@@ -179,11 +179,10 @@ test('the packed agent and plugin allocate an address on a supported Node', () =
   });
 });
 
-// The machine's own Node loads the modules: on CI that is Node 20, which has no `node:sqlite` at all.
 describe('on a Node that is too old', () => {
-  const pretend = "Object.defineProperty(process.versions,'node',{value:'22.13.1'})";
+  const pretend = "Object.defineProperty(process.versions,'node',{value:'24.9.0'})";
   const variables = { NODE_OPTIONS: `--import=data:text/javascript,${pretend}` };
-  const message = 'needs Node 22.18 or later (but not 23), and this is 22.13.1.';
+  const message = 'needs Node 26 or later, and this is 24.9.0.';
   const importing = (name: string) => ['node', '--input-type=module', '-e', `import '${name}'`];
 
   it('importing the agent says which Node it needs', async () => {

@@ -12,7 +12,7 @@ import { mustRun, type RunResult, run } from '../support/run.ts';
 /** Builds copy and compress hundreds of megabytes: a busy machine may take many minutes. */
 export const commandTimeoutMs = 1_800_000;
 
-/** PATH without what the set-up added, so `node` is the installed one: Node 20 on CI. */
+/** PATH without what the set-up added. */
 const userPath = (process.env['PATH'] ?? '')
   .split(':')
   .filter((folder) => !/\/node_modules\/|\/\.cache\//.test(folder))

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { findViolation } from './checker.ts';
 import type { Binding, CompletedCall, History, UnconfirmedChange } from './history.ts';
@@ -191,7 +191,7 @@ function hasValidOrder(held: Addresses, calls: readonly Call[]): boolean {
   );
 }
 
-test('the linearizability checker agrees with a brute-force search of all orders', () => {
+test('the linearizability checker agrees with a brute-force search of all orders', async () => {
   const oneOf = fc.constantFrom<string[]>;
   const times = fc.tuple(fc.nat(8), fc.nat(4)).map(([start, span]) => `${start}-${start + span}`);
   const open = times.map((span) => span.replace('-', '-?'));
@@ -215,6 +215,6 @@ test('the linearizability checker agrees with a brute-force search of all orders
     verdicts[isValid ? 'valid' : 'invalid']++;
     return isValid === (findViolation(history) === undefined);
   });
-  fc.assert(agrees, { numRuns: 8000 });
+  await fc.assert(agrees, { numRuns: 8000 });
   expect(Math.min(verdicts.valid, verdicts.invalid)).toBeGreaterThan(500);
 });

@@ -8,8 +8,8 @@ import { root } from '../../scripts/setup/paths.mjs';
 afterEach(() => vi.unstubAllEnvs());
 
 /** Runs a script on a Node that reports another platform or version. */
-function runWith(property: 'platform' | 'version', value: string, ...args: string[]) {
-  const pretend = `data:text/javascript,Object.defineProperty(process,'${property}',{value:'${value}'})`;
+function runWith(object: string, property: string, value: string, ...args: string[]) {
+  const pretend = `data:text/javascript,Object.defineProperty(${object},'${property}',{value:'${value}'})`;
   const options = { cwd: root, env: { PATH: '' }, encoding: 'utf8' } as const;
   return spawnSync(process.execPath, ['--import', pretend, ...args], options);
 }
@@ -20,7 +20,7 @@ it.each([
   ['test:system', 'virtual machine'],
   ['package', 'docker build --target packages'],
 ])('npm run %s on macOS advises "%s"', (task, advice) => {
-  expect(runWith('platform', 'darwin', 'scripts/run.mjs', task)).toMatchObject({
+  expect(runWith('process', 'platform', 'darwin', 'scripts/run.mjs', task)).toMatchObject({
     status: 1,
     stdout: '',
     stderr: expect.stringContaining(advice),
@@ -34,9 +34,10 @@ it("a Linux without Debian's tools can pack only the libraries", () => {
   expect(() => checkSystem('package', ['--help'])).not.toThrow();
 });
 
-it('vitest on Node 20 fails, and prints the `npm run vitest` command with the same arguments', () => {
-  expect(runWith('version', 'v20.20.2', 'vitest.config.ts', 'run', '-t', 'a b')).toMatchObject({
+it('npm test on an older Node says which one to install', () => {
+  expect(runWith('process.versions', 'node', '24.9.0', 'scripts/run.mjs', 'test')).toMatchObject({
     status: 1,
-    stderr: expect.stringContaining("npm run vitest -- run -t 'a b'"),
+    stdout: '',
+    stderr: expect.stringContaining('needs Node 26 or later, and this is 24.9.0. Install Node 26.'),
   });
 });

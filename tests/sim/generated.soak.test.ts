@@ -2,11 +2,11 @@
 
 import { check } from '@hedgerow/core/testing';
 import { script } from '@hedgerow/core/testing/arbitraries';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { it } from 'vitest';
 
-it('scripts that fast-check generates break no invariant', () => {
-  fc.assert(
+it('scripts that fast-check generates break no invariant', async () => {
+  await fc.assert(
     fc.property(script({ nodes: 4 }), (drawn) => {
       check({ script: drawn, shrink: false });
     }),

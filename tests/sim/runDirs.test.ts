@@ -3,7 +3,7 @@
 
 import { firstEstate } from '@hedgerow/core/internal/estate';
 import type { Disk, RunDir } from '@hedgerow/core/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Space } from '../../packages/core/src/testing/contract/index.ts';
 import { SimDisk } from '../../packages/core/src/testing/machine/disk.ts';
@@ -129,9 +129,9 @@ const steps = fc.array(
   { minLength: 1, maxLength: 60 },
 );
 
-test('the simulated and the real run directory report the same events for every block', () => {
+test('the simulated and the real run directory report the same events for every block', async () => {
   const seen = new Set<string>();
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (all) => {
       const model = new Side((parts) => new ModelRunDir(parts));
       const real = new Side(claimsRunDir);
@@ -147,8 +147,8 @@ test('the simulated and the real run directory report the same events for every 
     expect(seen).toContain(event);
 });
 
-test('a database rollback is never reported as a wipe of the run directory', () => {
-  fc.assert(
+test('a database rollback is never reported as a wipe of the run directory', async () => {
+  await fc.assert(
     fc.property(steps, (all) => {
       for (const side of [new Side((parts) => new ModelRunDir(parts)), new Side(claimsRunDir)]) {
         const harmless = all.filter(([kind]) => kind !== 'wipe' && kind !== 'tidy');

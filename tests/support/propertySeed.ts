@@ -1,6 +1,6 @@
 // Property tests draw the same cases in every run, so that a commit does not fail by chance. The soak tier draws new ones.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 const seed =
   process.env['PROPERTY_SEED'] ?? (process.env['TEST_TIER'] === 'soak' ? undefined : '1');

@@ -2,7 +2,7 @@
 
 import { renameSync, rmSync } from 'node:fs';
 
-/** Node 24's `rmSync` returns without an error, and leaves the rest, if a temporary file vanishes under it. So this renames first. */
+/** `rmSync` can return without an error, and leave the rest, if a temporary file vanishes under it. So this renames first. */
 export function wipe(directory: string): void {
   const renamedPath = `${directory}.wiped`;
   renameSync(directory, renamedPath);

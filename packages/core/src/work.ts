@@ -13,7 +13,7 @@ export function runToEnd<T>(work: Work<T>): T {
 
 /** Runs a computation until it has handled at least `items` items. Returns its result if it ends before that. */
 export function runSlice<T>(work: Work<T>, items: number): { readonly value: T } | undefined {
-  for (let left = items; left > 0; ) {
+  for (let left = items; left > 0;) {
     const step = work.next();
     if (step.done) return step;
     left -= step.value;

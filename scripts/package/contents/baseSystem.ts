@@ -33,7 +33,11 @@ const programs: Readonly<Record<string, string>> = {
 const plugins = ['bandwidth', 'bridge', 'host-local', 'loopback', 'macvlan', 'portmap', 'ptp'];
 
 /** Libraries that Hedgerow brings itself. */
-const bundledLibraries: ReadonlySet<string> = new Set(['libgcc_s.so.1', 'libstdc++.so.6']);
+const bundledLibraries: ReadonlySet<string> = new Set([
+  'libatomic.so.1',
+  'libgcc_s.so.1',
+  'libstdc++.so.6',
+]);
 
 /** Lays it into `root`, an existing folder, and gives what it is made of. */
 export async function installBaseSystem(

@@ -1,4 +1,4 @@
-// Files of Debian that go along: the two libraries of its compiler that Node needs, and for the image a C library, a shell, the
+// Files of Debian that go along: the libraries of its compiler that Node needs, and for the image a C library, a shell, the
 // `ip` that writes routes, `wg`, `nft`, iptables, and the standard CNI plugins. Fetched once for each processor.
 
 import { execFileSync } from 'node:child_process';
@@ -13,7 +13,7 @@ import type { Target } from '../targets.ts';
 import type { Component } from './parts.ts';
 
 /** Packages whose files Node needs beside a C library. */
-const runtimePackages: readonly string[] = ['libgcc-s1', 'libstdc++6'];
+const runtimePackages: readonly string[] = ['libatomic1', 'libgcc-s1', 'libstdc++6'];
 
 /** Packages of the image. The libraries after `iproute2`, `nftables` and `iptables` are what those are linked with. */
 const imagePackages: readonly string[] = [

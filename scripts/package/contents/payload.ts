@@ -65,9 +65,12 @@ export async function writePayload(
   write('bin/hedgerow', launcherText(target), 0o755);
   copy(join(node, 'bin/node'), 'lib/hedgerow/node', 0o755);
   for (const name of PROGRAM_FILES) copy(join(dist, 'lib', name), `lib/hedgerow/${name}`);
-  copy(join(debian.root, 'lib', target.triplet, 'libgcc_s.so.1'), `${libraries}/libgcc_s.so.1`);
-  const cpp = join(debian.root, 'usr/lib', target.triplet, 'libstdc++.so.6');
-  copy(cpp, `${libraries}/libstdc++.so.6`);
+  const debianLibrary = (prefix: string, name: string): string =>
+    join(debian.root, prefix, target.triplet, name);
+  copy(debianLibrary('lib', 'libgcc_s.so.1'), `${libraries}/libgcc_s.so.1`);
+  copy(debianLibrary('usr/lib', 'libstdc++.so.6'), `${libraries}/libstdc++.so.6`);
+  for (const folder of [libraries, `${libraries}/atomic`])
+    copy(debianLibrary('usr/lib', 'libatomic.so.1'), `${folder}/libatomic.so.1`);
   copy(builtProgram('hedgerow-ipam', target), 'lib/cni/hedgerow-ipam', 0o755);
   // Where Podman looks for drivers of networks, by the name that they are asked for.
   copy(builtProgram('hedgerow-netavark', target), 'lib/netavark/hedgerow', 0o755);
@@ -128,7 +131,10 @@ function gzip(text: string): Uint8Array {
   return gzipSync(text, { level: 9 });
 }
 
-/** Node needs two libraries that small systems lack. Those of the system come first: its C library knows them. */
+/**
+ * Node needs libraries that small systems lack. Those of the system come first, because the copy of libstdc++ needs a newer
+ * C library than Node does. Many systems lack only libatomic, so that one also has a folder of its own.
+ */
 function launcherText({ triplet, loader }: Target): string {
   return `${LAUNCHER_START}own=$here/../lib/hedgerow
 if [ ! -x "$own/node" ]; then
@@ -139,11 +145,14 @@ if [ ! -e ${loader} ]; then
   echo "hedgerow: this system has no ${loader}: it needs the GNU C library, 2.28 or later. On others run the image of Hedgerow." >&2
   exit 1
 fi
-missing=1
-for folder in /lib/${triplet} /usr/lib/${triplet} /lib64 /usr/lib64 /usr/lib; do
-  [ -e "$folder/libstdc++.so.6" ] && missing= && break
-done
-[ -z "$missing" ] || export LD_LIBRARY_PATH="$own/libraries\${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}"
+use_copy_if_missing() {
+  for folder in /lib/${triplet} /usr/lib/${triplet} /lib64 /usr/lib64 /usr/lib; do
+    [ ! -e "$folder/$1" ] || return 0
+  done
+  export LD_LIBRARY_PATH="$own/$2\${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}"
+}
+use_copy_if_missing libstdc++.so.6 libraries
+use_copy_if_missing libatomic.so.1 libraries/atomic
 cache=/var/cache/hedgerow
 ${LAUNCHER_ENVIRONMENT}exec "$own/node" ${NODE_FLAGS} $heap "$own/$program.mjs" "$@"
 `;

@@ -30,8 +30,14 @@ export async function writeProgramsTarball(file: string, build: Build): Promise<
     programOf: (name) => builtProgram(name, target),
     parts: build.parts,
   });
-  const { bin } = manifestOf('.');
-  await writeCommonFiles(packageRoot, { bin, os: ['linux'], cpu: [target.arch], libc: ['glibc'] });
+  const { bin, engines } = manifestOf('.');
+  await writeCommonFiles(packageRoot, {
+    bin,
+    engines,
+    os: ['linux'],
+    cpu: [target.arch],
+    libc: ['glibc'],
+  });
   await writeArchive(file, { folder: build.work, name: 'package', date, compression });
 }
 

@@ -19,7 +19,7 @@ import {
   signRecord,
 } from '@hedgerow/core/internal/entries';
 import type { ViewOptions } from '@hedgerow/core/internal/ownership';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { NaiveView } from './naiveView.ts';
 
 const network = `sha256:${'0'.repeat(64)}`;

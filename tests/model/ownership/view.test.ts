@@ -6,7 +6,7 @@ import {
   type Ownership,
   type OwnershipView,
 } from '@hedgerow/core/internal/ownership';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { bases, options, owners, shuffledHistories } from './histories.ts';
 import { addressesOf, NaiveView } from './naiveView.ts';
@@ -113,8 +113,8 @@ function expectProofs(naive: NaiveView, disputes: readonly Dispute[]): void {
   expect(namesIn(disputes)).toEqual(disputed);
 }
 
-test('the ownership view and its reported changes match the reference model after each record', () => {
-  fc.assert(
+test('the ownership view and its reported changes match the reference model after each record', async () => {
+  await fc.assert(
     fc.property(shuffledHistories, (arriving) => {
       const view = createView(options);
       let before = new NaiveView(options, []);
@@ -143,9 +143,9 @@ function bytesOf(...sets: readonly (readonly SignedRecord[])[]): Uint8Array {
   return view.canonicalBytes();
 }
 
-test('the ownership view is byte-identical when records are reordered or repeated', () => {
-  const keys = fc.infiniteStream(fc.nat());
-  fc.assert(
+test('the ownership view is byte-identical when records are reordered or repeated', async () => {
+  const keys = fc.iterator(fc.nat(), { minLength: Infinity });
+  await fc.assert(
     fc.property(shuffledHistories, keys, (arriving, key) => {
       const keyed = arriving.map((record) => ({ record, key: key.next().value as number }));
       const shuffled = keyed.sort((a, b) => a.key - b.key).map(({ record }) => record);
@@ -155,8 +155,8 @@ test('the ownership view is byte-identical when records are reordered or repeate
   );
 });
 
-test('the ownership view is the same whether certificates are verified late or at once', () => {
-  fc.assert(
+test('the ownership view is the same whether certificates are verified late or at once', async () => {
+  await fc.assert(
     fc.property(shuffledHistories, fc.nat(), fc.nat(), (arriving, one, other) => {
       let trusted = 0;
       // The certificates of the first `trusted` owners can be verified.
@@ -181,8 +181,8 @@ test('the ownership view is the same whether certificates are verified late or a
   );
 });
 
-test('merging sets of ownership records is commutative, associative and idempotent', () => {
-  fc.assert(
+test('merging sets of ownership records is commutative, associative and idempotent', async () => {
+  await fc.assert(
     fc.property(shuffledHistories, fc.nat(), fc.nat(), (arriving, a, b) => {
       const x = arriving.slice(0, a % (arriving.length + 1));
       const y = arriving.slice(b % (arriving.length + 1));
@@ -195,9 +195,9 @@ test('merging sets of ownership records is commutative, associative and idempote
   );
 });
 
-test('the generated histories cover disputes, and every status of every kind of record', () => {
+test('the generated histories cover disputes, and every status of every kind of record', async () => {
   const seen = new Set<string>();
-  for (const arriving of fc.sample(shuffledHistories, { numRuns: 100, seed: 1 })) {
+  for (const arriving of await fc.sample(shuffledHistories, { numRuns: 100, seed: 1 })) {
     const view = createView(options);
     for (const record of arriving) view.add(record);
     for (const { body } of arriving) seen.add(`${body.kind} ${view.status(recordId(body))}`);

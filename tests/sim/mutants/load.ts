@@ -34,7 +34,7 @@ export async function bundle(entry: string, mutant: Mutant | undefined): Promise
     write: false,
     format: 'esm',
     platform: 'node',
-    target: 'node22',
+    target: 'node26',
     plugins: [
       {
         name: 'mutant',

@@ -56,7 +56,7 @@ export class World {
 
   /** Runs for this long, or until the condition holds, and returns whether it does. */
   run(forMs: number, isDone: () => boolean = () => false): boolean {
-    for (const endMs = this.nowMs + forMs; this.nowMs < endMs; ) {
+    for (const endMs = this.nowMs + forMs; this.nowMs < endMs;) {
       const actions = this.#agenda.get(++this.nowMs);
       if (actions === undefined) continue;
       this.#agenda.delete(this.nowMs);

@@ -57,7 +57,7 @@ function splitAtCommonParent(
 /** One line for a circle, if there is any: its arrows in order. */
 function findCycle(edges: readonly ImportEdge[]): readonly string[] {
   let remaining = edges;
-  for (let before = -1; before !== remaining.length; ) {
+  for (let before = -1; before !== remaining.length;) {
     before = remaining.length;
     const importers = new Set(remaining.map(({ from }) => from));
     remaining = remaining.filter(({ to }) => importers.has(to));

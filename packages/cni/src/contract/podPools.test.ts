@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { matchesGlob } from './podPools.ts';
 
@@ -16,10 +16,10 @@ test.each([
   expect(matchesGlob(pattern, name)).toBe(isOne);
 });
 
-test('a namespace pattern matches the same names as the equivalent regular expression', () => {
+test('a namespace pattern matches the same names as the equivalent regular expression', async () => {
   const letters = (more: string): fc.Arbitrary<string> =>
     fc.string({ unit: fc.constantFrom('a', 'b', ...more), maxLength: 7 });
-  fc.assert(
+  await fc.assert(
     fc.property(letters('*'), letters('-'), (pattern, name) => {
       expect(matchesGlob(pattern, name)).toBe(
         new RegExp(`^${pattern.replaceAll('*', '.*')}$`).test(name),

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createMemoryFiles, type Files } from '@hedgerow/core/internal/claims';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { nodeFiles } from './files.ts';
 
@@ -94,9 +94,9 @@ function namesOf(files: Files, at: string): unknown {
   return typeof names === 'string' ? names : [...names].sort();
 }
 
-test('the in-memory file system gives the same results as the real one for random operations', () => {
+test('the in-memory file system gives the same results as the real one for random operations', async () => {
   let runs = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(operation, { maxLength: 40, size: 'max' }), (operations) => {
       const root = `${base}/${runs++}`;
       const memory = createMemoryFiles({ nowMs: () => 0, countsLinks: linksCount() });

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { IPv4, IPv6 } from 'ip-num';
 import { expect, test } from 'vitest';
 import { must } from '../result.ts';
@@ -32,8 +32,8 @@ const nearlyAddress = fc
   )
   .map((parts) => parts.join(''));
 
-test('IPv4 agrees with ip-num in both directions', () => {
-  fc.assert(
+test('IPv4 agrees with ip-num in both directions', async () => {
+  await fc.assert(
     fc.property(ipv4Value, (value) => {
       const text = formatAddress({ family: 4, value });
       expect(text).toBe(IPv4.fromNumber(value).toString());
@@ -42,8 +42,8 @@ test('IPv4 agrees with ip-num in both directions', () => {
   );
 });
 
-test('IPv6 is read as ip-num reads it, in long, short and upper case forms', () => {
-  fc.assert(
+test('IPv6 is read as ip-num reads it, in long, short and upper case forms', async () => {
+  await fc.assert(
     fc.property(ipv6Value, (value) => {
       const text = formatAddress({ family: 6, value });
       const long = new IPv6(value).toString();
@@ -55,8 +55,8 @@ test('IPv6 is read as ip-num reads it, in long, short and upper case forms', () 
   );
 });
 
-test('IPv6 is formatted as the WHATWG URL parser formats it, except for mapped addresses', () => {
-  fc.assert(
+test('IPv6 is formatted as the WHATWG URL parser formats it, except for mapped addresses', async () => {
+  await fc.assert(
     fc.property(ipv6Value, (value) => {
       fc.pre(value >> 32n !== 0xffffn);
       const long = new IPv6(value).toString();
@@ -65,9 +65,9 @@ test('IPv6 is formatted as the WHATWG URL parser formats it, except for mapped a
   );
 });
 
-test('parseAddress accepts exactly the strings that isIP of Node.js accepts', () => {
+test('parseAddress accepts exactly the strings that isIP of Node.js accepts', async () => {
   let accepted = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(nearlyAddress, (text) => {
       const parsed = parseAddress(text);
       expect([text, parsed.ok ? parsed.value.family : 0]).toEqual([text, isIP(text)]);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { IPv4CidrRange, IPv4Prefix, IPv6CidrRange } from 'ip-num';
 import { expect, test } from 'vitest';
 import { must } from '../result.ts';
@@ -48,8 +48,8 @@ function longText(of: Prefix): string {
   return `${digits.match(/.{4}/g)?.join(':')}/${of.length}`;
 }
 
-test('bounds and size agree with ip-num', () => {
-  fc.assert(
+test('bounds and size agree with ip-num', async () => {
+  await fc.assert(
     fc.property(prefix, (any) => {
       const range = oracle(any);
       expect(firstAddress(any).value).toBe(range.getFirst().getValue());
@@ -64,8 +64,8 @@ test('bounds and size agree with ip-num', () => {
   );
 });
 
-test('a prefix round-trips through its string, and parseCidr accepts only the canonical form', () => {
-  fc.assert(
+test('a prefix round-trips through its string, and parseCidr accepts only the canonical form', async () => {
+  await fc.assert(
     fc.property(prefix, (any) => {
       const text = formatPrefix(any);
       expect(cidrOf(any)).toBe(text);
@@ -80,8 +80,8 @@ function longForm(of: Prefix): string {
   return of.family === 4 ? formatPrefix(of) : longText(of);
 }
 
-test('a prefix with host bits is refused, and the error suggests the enclosing prefix', () => {
-  fc.assert(
+test('a prefix with host bits is refused, and the error suggests the enclosing prefix', async () => {
+  await fc.assert(
     fc.property(address, fc.nat(128), (inside, anyLength) => {
       const length = Math.min(anyLength, bitsOf(inside.family));
       const meant = enclosingPrefix(inside, length);
@@ -119,7 +119,7 @@ test('prefixOf throws on a non-canonical string', () => {
   expect(prefixOf('0.0.0.0/0')).toEqual({ family: 4, value: 0n, length: 0 });
 });
 
-test('contains, covers and overlaps agree with a comparison of the first and last addresses', () => {
+test('contains, covers and overlaps agree with a comparison of the first and last addresses', async () => {
   const near = fc
     .tuple(prefix, fc.nat(128), fc.bigInt({ min: -2n, max: 2n }))
     .map(([base, to, off]) => {
@@ -128,7 +128,7 @@ test('contains, covers and overlaps agree with a comparison of the first and las
         value >= 0n && value >> BigInt(bitsOf(base.family)) === 0n ? value : base.value;
       return [base, enclosingPrefix({ family: base.family, value: shifted }, to)] as const;
     });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(near, fc.tuple(prefix, prefix)), ([a, b]) => {
       const same = a.family === b.family;
       const [first, last] = [firstAddress(b), lastAddress(b)];
@@ -144,8 +144,8 @@ test('contains, covers and overlaps agree with a comparison of the first and las
   );
 });
 
-test('halves, supernet and nextPrefix are consistent with each other', () => {
-  fc.assert(
+test('halves, supernet and nextPrefix are consistent with each other', async () => {
+  await fc.assert(
     fc.property(prefix, (any) => {
       const split = halves(any);
       expect(split === undefined).toBe(any.length === bitsOf(any.family));
@@ -183,8 +183,8 @@ test('splitInto lazily yields the same prefixes as ip-num', () => {
   ]);
 });
 
-test('addressAt and offsetOf are inverses, and return undefined outside the prefix', () => {
-  fc.assert(
+test('addressAt and offsetOf are inverses, and return undefined outside the prefix', async () => {
+  await fc.assert(
     fc.property(prefix, fc.bigInt({ min: -1n, max: 2n ** 128n }), (any, drawn) => {
       // About half of the offsets lie inside, however small the prefix is.
       const offset = drawn % (2n * sizeOf(any));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   enclosingPrefix,
@@ -31,7 +31,7 @@ function listed(prefixes: readonly Prefix[]): bigint[] {
 function fewest(values: readonly bigint[]): string[] {
   const have = new Set(values);
   const found: string[] = [];
-  for (let at = 0; at < values.length; ) {
+  for (let at = 0; at < values.length;) {
     let length = 0;
     const fits = () => {
       const tried = enclosingPrefix({ family: 4, value: values[at] ?? 0n }, length);
@@ -44,16 +44,16 @@ function fewest(values: readonly bigint[]): string[] {
   return found;
 }
 
-test('mergePrefixes is the smallest list with the same addresses', () => {
-  fc.assert(
+test('mergePrefixes is the smallest list with the same addresses', async () => {
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 12 }), (pieces) => {
       expect(mergePrefixes(pieces).map(formatPrefix)).toEqual(fewest(listed(pieces)));
     }),
   );
 });
 
-test('subtract is the smallest list of the addresses that are left', () => {
-  fc.assert(
+test('subtract is the smallest list of the addresses that are left', async () => {
+  await fc.assert(
     fc.property(piece, fc.array(piece, { maxLength: 8 }), (from, inner) => {
       const gone = new Set(listed(inner));
       const left = listed([from]).filter((value) => !gone.has(value));

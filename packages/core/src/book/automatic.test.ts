@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   formatAddress,
@@ -62,8 +62,8 @@ const anyPool = fc
   )
   .map((settings) => poolOf(settings.flat().join(',')));
 
-test('autoAllocatableSpans, candidates, usableCount and usableBlocks agree on which addresses are allocatable', () => {
-  fc.assert(
+test('autoAllocatableSpans, candidates, usableCount and usableBlocks agree on which addresses are allocatable', async () => {
+  await fc.assert(
     fc.property(anyPool, (pool) => {
       const book = bookPool(pool);
       const spans = autoAllocatableSpans(book, book.prefix);
@@ -79,8 +79,8 @@ test('autoAllocatableSpans, candidates, usableCount and usableBlocks agree on wh
   );
 });
 
-test('pool.json preserves the allocatable addresses, and an older plugin that reads only `exclude` allocates no others', () => {
-  fc.assert(
+test('pool.json preserves the allocatable addresses, and an older plugin that reads only `exclude` allocates no others', async () => {
+  await fc.assert(
     fc.property(anyPool, (pool) => {
       const text = formatPoolFile(pool, 0);
       const all = allOf(bookPool(pool));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   type Address,
@@ -77,8 +77,8 @@ const situation = fc
     };
   });
 
-test('candidates are the usable addresses of the block, in cyclic order after the cursor', () => {
-  fc.assert(
+test('candidates are the usable addresses of the block, in cyclic order after the cursor', async () => {
+  await fc.assert(
     fc.property(situation, ({ pool, block, excluded, cursor }) => {
       const { usable, gateway } = usableOf(pool, block);
       const gone = new Set(texts(excluded.flatMap(listed)));
@@ -96,8 +96,8 @@ test('candidates are the usable addresses of the block, in cyclic order after th
   );
 });
 
-test('reservedReason returns a reason for exactly those addresses of a block that are not candidates', () => {
-  fc.assert(
+test('reservedReason returns a reason for exactly those addresses of a block that are not candidates', async () => {
+  await fc.assert(
     fc.property(situation, ({ pool, block, excluded }) => {
       const given = new Set(texts(candidates(pool, block, excluded)));
       for (const one of listed(block)) {
@@ -109,8 +109,8 @@ test('reservedReason returns a reason for exactly those addresses of a block tha
   );
 });
 
-test('every pool has a usable address, and blockOf finds the block of each address', () => {
-  fc.assert(
+test('every pool has a usable address, and blockOf finds the block of each address', async () => {
+  await fc.assert(
     fc.property(situation, ({ pool, blocks }) => {
       const counts = blocks.map((block) => usableCount(pool, block));
       expect(counts.reduce((sum, count) => sum + count)).toBeGreaterThan(0);

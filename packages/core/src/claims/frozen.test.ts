@@ -1,5 +1,5 @@
 // Pauses each command before each of its file operations, while others run to completion or are killed.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { undoAllClaims } from './allocation/undo.ts';
 import {
@@ -149,8 +149,8 @@ function play(
   oracle.check();
 }
 
-test('no address is duplicated or leaked when commands pause inside one another or are killed', () => {
-  fc.assert(
+test('no address is duplicated or leaked when commands pause inside one another or are killed', async () => {
+  await fc.assert(
     fc.property(
       fc.array(frozen(2), { minLength: 1, maxLength: 6 }),
       fc.boolean(),

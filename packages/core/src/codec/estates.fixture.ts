@@ -1,5 +1,5 @@
 // fast-check generators of estates and their changes, for tests of the wire and disk encodings.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { toHex } from '../crypto/index.ts';
 import type { RecordKind, SignedRecord } from '../entries/types.ts';
 import type { Change } from '../estate/changes.ts';

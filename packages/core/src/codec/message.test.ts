@@ -1,5 +1,5 @@
 import { encode } from 'cborg';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Message } from '../cluster/contract/index.ts';
 import { fakeSigner, toHex } from '../crypto/index.ts';
@@ -272,8 +272,8 @@ const raw = (plain: unknown): string => {
 describe('a direct message', () => {
   it.each(Object.entries(messages))(
     'of type %s round-trips through the codec',
-    (_type, arbitrary) => {
-      fc.assert(
+    async (_type, arbitrary) => {
+      await fc.assert(
         fc.property(arbitrary, (sent) => {
           expect(must(decodeMessage(encodeMessage(sent)))).toEqual(sent);
         }),
@@ -282,7 +282,7 @@ describe('a direct message', () => {
     },
   );
 
-  it('with corrupted bytes is refused or decodes to a valid message, and never throws', () => {
+  it('with corrupted bytes is refused or decodes to a valid message, and never throws', async () => {
     const mutated = fc
       .tuple(message, fc.array(fc.tuple(fc.nat(), fc.nat(255)), { minLength: 1, maxLength: 4 }))
       .map(([sent, changes]) => {
@@ -294,7 +294,7 @@ describe('a direct message', () => {
       const frame = encodeMessage(sent);
       return frame.subarray(0, at % frame.length);
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(mutated, truncated, fc.uint8Array({ maxLength: 300 })), (frame) => {
         const decoded = decodeMessage(frame);
         if (decoded.ok)

@@ -1,5 +1,5 @@
 // fast-check generators of the messages between proposers and acceptors.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Errand, ErrandResult, Message } from '../cluster/contract/index.ts';
 import type { Change } from '../estate/changes.ts';
 import type { Estate } from '../estate/types.ts';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Change } from '../estate/changes.ts';
 import type { Estate } from '../estate/types.ts';
@@ -36,8 +36,8 @@ function sentAsWhole(sent: Cell<Estate>): Cell<Estate> {
 }
 
 describe('a message about a register', () => {
-  it.each(messages)('round-trips through the codec: %s', (_name, arbitrary) => {
-    fc.assert(
+  it.each(messages)('round-trips through the codec: %s', async (_name, arbitrary) => {
+    await fc.assert(
       fc.property(arbitrary, (sent) => {
         expect(must(decodeMessage(encodeMessage(sent)))).toEqual(sent);
       }),
@@ -47,8 +47,8 @@ describe('a message about a register', () => {
 
   it.each(Object.entries(changes))(
     'round-trips through the codec with a change of kind %s',
-    (_kind, arbitrary) => {
-      fc.assert(
+    async (_kind, arbitrary) => {
+      await fc.assert(
         fc.property(arbitrary, hash, (sent, parent) => {
           const step = { changes: [sent], mark: '' };
           const body: Body<Estate, Change> = { kind: 'step', parent, step };
@@ -69,8 +69,8 @@ describe('a message about a register', () => {
     },
   );
 
-  it('preserves the head of the cell that it carries', () => {
-    fc.assert(
+  it('preserves the head of the cell that it carries', async () => {
+    await fc.assert(
       fc.property(cell, (sent) => {
         const got = sentAsWhole(sent);
         expect(headOf(got)).toEqual(headOf(sent));
@@ -80,7 +80,7 @@ describe('a message about a register', () => {
     );
   });
 
-  it('with corrupted bytes is refused or decodes to a valid message, and never throws', () => {
+  it('with corrupted bytes is refused or decodes to a valid message, and never throws', async () => {
     const mutated = fc
       .tuple(message, fc.array(fc.tuple(fc.nat(), fc.nat(255)), { minLength: 1, maxLength: 4 }))
       .map(([sent, edits]) => {
@@ -93,7 +93,7 @@ describe('a message about a register', () => {
       return frame.subarray(0, at % frame.length);
     });
     let passed = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(mutated, truncated), (frame) => {
         const decoded = decodeMessage(frame);
         if (decoded.ok) {
@@ -127,8 +127,8 @@ describe('a stored register', () => {
     { requiredKeys: ['owner', 'guardian', 'set', 'previous', 'ready', 'promised'] },
   );
 
-  it('passes validation unchanged', () => {
-    fc.assert(
+  it('passes validation unchanged', async () => {
+    await fc.assert(
       fc.property(stored, ballot, estate, (record, at, own) => {
         expect(must(checkAcceptorRecord(structuredClone(record)))).toEqual(record);
         const value = { ballot: at, estate: own };
@@ -138,8 +138,8 @@ describe('a stored register', () => {
     );
   });
 
-  it('that is malformed is refused with the name of the invalid field', () => {
-    const [record] = fc.sample(stored, { numRuns: 1, seed: 1 });
+  it('that is malformed is refused with the name of the invalid field', async () => {
+    const [record] = await fc.sample(stored, { numRuns: 1, seed: 1 });
     expect(checkAcceptorRecord({ ...record, promised: 7 })).toMatchObject({
       error: { code: 'register-malformed', message: expect.stringMatching(/^promised: /) },
     });

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   compareBytes,
@@ -14,8 +14,8 @@ import {
   toHex,
 } from './index.ts';
 
-test('SHA-256 and hex encoding agree with Node.js', () => {
-  fc.assert(
+test('SHA-256 and hex encoding agree with Node.js', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
       const hash = createHash('sha256').update(bytes);
       expect(sha256Hex(bytes)).toBe(hash.digest('hex'));
@@ -29,9 +29,9 @@ test.each(['0', 'xx', 'AB', ' 00', '0x00'])('%o is not hex', (text) => {
   expect(fromHex(text)).toBeUndefined();
 });
 
-test('bytes compare as Node buffers do', () => {
+test('bytes compare as Node buffers do', async () => {
   const bytes = fc.uint8Array({ maxLength: 4, max: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(bytes, bytes, (a, b) => {
       expect(Math.sign(compareBytes(a, b))).toBe(Buffer.compare(a, b));
       expect(equalBytes(a, b)).toBe(Buffer.from(a).equals(b));
@@ -39,9 +39,9 @@ test('bytes compare as Node buffers do', () => {
   );
 });
 
-test('a fake signature verifies only for its signer and the signed bytes', () => {
+test('a fake signature verifies only for its signer and the signed bytes', async () => {
   const bytes = fc.uint8Array({ minLength: 1, maxLength: 50 });
-  fc.assert(
+  await fc.assert(
     fc.property(bytes, fc.nat(), fc.integer({ min: 1, max: 255 }), (body, at, change) => {
       const signature = fakeSigner('ann').sign(body);
       expect(signature).toHaveLength(signatureLength);

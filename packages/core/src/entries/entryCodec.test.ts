@@ -177,3 +177,9 @@ describe('the entry codec', () => {
     expect(refusal({ ...record, body: { ...body, ...change } })).toContain(reason);
   });
 });
+
+// cborg 6.2 and later keep the mark. A Byzantine member could then write an entry that only members of 0.7.0 accept and store.
+test('a byte order mark before a string is dropped, as in every release', () => {
+  const marked = { ...record, body: { ...body, pool: `\ufeff${body.pool}` } };
+  expect(decodeEntry(encode(marked))).toEqual({ ok: true, value: record });
+});

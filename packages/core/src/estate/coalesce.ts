@@ -14,7 +14,7 @@ import type { RecordBody } from '../entries/types.ts';
 import { ok, refuse } from '../result.ts';
 import { withUnpublishedRecords } from './census.ts';
 import type { ChangeResult, CoalesceChange } from './changes.ts';
-import { groupBy, mergedPrefixes, normalise, overlapping } from './holdings.ts';
+import { mergedPrefixes, normalise, overlapping } from './holdings.ts';
 import { grantBody } from './pick.ts';
 import type { Estate, Holding } from './types.ts';
 
@@ -30,7 +30,7 @@ const maxUncoalescedPieces = 2;
  */
 export function coalesceBodies(estate: Estate, network: NetworkId): readonly RecordBody[] {
   const usableHoldings = estate.holdings.filter(({ use }) => use !== 'resting');
-  return [...groupBy(usableHoldings, ({ pool }) => pool)].flatMap(([pool, holdings]) =>
+  return [...Map.groupBy(usableHoldings, ({ pool }) => pool)].flatMap(([pool, holdings]) =>
     [...groupByMergedPrefix(holdings)]
       .flatMap(([prefix, parts]) => findCoalescablePrefixes(prefix, parts))
       .map(([prefix, parts]): RecordBody => {
@@ -66,7 +66,7 @@ function findCoalescablePrefixes(
   parts: readonly Holding[],
 ): readonly FilledPrefix[] {
   if (parts.length <= maxUncoalescedPieces) return [];
-  const byRecord = groupBy(parts, ({ record }) => record);
+  const byRecord = Map.groupBy(parts, ({ record }) => record);
   if (byRecord.size > maxPredecessors) {
     const partsWithin = (half: Prefix): Holding[] => parts.filter((part) => isInside(part, half));
     return (halves(prefix) ?? []).flatMap((half) =>

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { prefixOf } from '../address/index.ts';
 import { fakeSigner } from '../crypto/index.ts';
@@ -77,14 +77,14 @@ describe('holdings', () => {
 });
 
 describe('changes to an estate', () => {
-  it('keep every address in exactly one holding, whatever the order of changes', () => {
+  it('keep every address in exactly one holding, whatever the order of changes', async () => {
     const action = fc.oneof(
       fc.record({ do: fc.constant('commit' as const) }),
       fc.record({ do: fc.constant('release' as const), index: fc.nat(15) }),
       fc.record({ do: fc.constant('grant' as const), length: fc.integer({ min: 20, max: 32 }) }),
       fc.record({ do: fc.constant('accept' as const), index: fc.nat(15) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(action, { maxLength: 40, size: 'max' }), (actions) => {
         let estate = whole();
         let counter = 0;

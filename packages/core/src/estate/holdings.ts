@@ -16,7 +16,6 @@ import {
   supernet,
 } from '../address/index.ts';
 import type { Cidr, Prefix } from '../address/types.ts';
-import { getOrCompute } from '../memoized.ts';
 import type { Estate, Holding, Use } from './types.ts';
 
 /**
@@ -162,7 +161,7 @@ export function reserveBlocks(
 export function heldPrefixes({
   holdings,
 }: Pick<Estate, 'holdings'>): readonly Pick<Holding, 'pool' | 'prefix'>[] {
-  return [...groupBy(holdings, ({ pool }) => pool)].flatMap(([pool, parts]) =>
+  return [...Map.groupBy(holdings, ({ pool }) => pool)].flatMap(([pool, parts]) =>
     mergedPrefixes(parts).map((prefix) => ({ pool, prefix: formatPrefix(prefix) })),
   );
 }
@@ -170,11 +169,4 @@ export function heldPrefixes({
 /** The fewest prefixes that cover exactly these holdings. */
 export function mergedPrefixes(holdings: readonly Holding[]): readonly Prefix[] {
   return mergePrefixes(holdings.map(({ prefix }) => prefixOf(prefix)));
-}
-
-/** `Map.groupBy`, which ES2023 lacks. */
-export function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): Map<string, T[]> {
-  const groups = new Map<string, T[]>();
-  for (const item of items) getOrCompute(groups, keyOf(item), (): T[] => []).push(item);
-  return groups;
 }

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { prefixOf } from '../address/index.ts';
 import { fakeSigner } from '../crypto/index.ts';
@@ -189,13 +189,13 @@ describe("pruning a member's outgoing grant counter", () => {
   });
 });
 
-it('every address stays in the holdings or the outbox through any sequence of reclaims, seals and take-backs', () => {
+it('every address stays in the holdings or the outbox through any sequence of reclaims, seals and take-backs', async () => {
   const action = fc.record({
     what: fc.constantFrom('reclaim', 'seal', 'back', 'release', 'commit'),
     index: fc.nat(15),
     heir: fc.constantFrom('h', 'i'),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(action, { maxLength: 20, size: 'max' }), (actions) => {
       let estate = dead();
       for (const { what, index, heir } of actions) {

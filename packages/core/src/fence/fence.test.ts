@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { formatPrefix, type Prefix, prefixOf } from '../address/index.ts';
 import { reservedReason } from '../book/index.ts';
@@ -172,14 +172,14 @@ describe('a migration', () => {
     return all;
   }
 
-  it('gives the same fence whatever the order of its entries', () => {
+  it('gives the same fence whatever the order of its entries', async () => {
     const { take, entries, empty, of } = imported();
     take('A', { step: 'undo', range: prefixes('10.0.1.0/24') });
     take('O', { step: 'end', abandon: true });
     take('O', { step: 'begin', range: prefixes('10.0.128.0/17') });
     expect(texts(of('B').fenced)).toEqual(['10.0.1.1/32', '10.0.128.0/17']);
     const orders = fc.shuffledSubarray(entries, { minLength: entries.length });
-    fc.assert(
+    await fc.assert(
       fc.property(orders, (order) => {
         const fences = empty();
         for (const entry of order) fences.add(entry);

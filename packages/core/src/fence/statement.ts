@@ -102,7 +102,7 @@ function packPrefixes(prefixes: readonly Prefix[]): Uint8Array {
 
 function unpackPrefixes(bytes: Uint8Array): readonly Prefix[] | undefined {
   const prefixes: Prefix[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const [family, length = 0] = [bytes[at] as Family, bytes[at + 1]];
     if (family !== 4 && family !== 6) return undefined;
     const end = at + 2 + bitsOf(family) / 8;

@@ -1,5 +1,5 @@
 // Any set of admissions, revocations and votes gives the roles of the reference model, in any order.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { MembershipEntry } from '../entries/types.ts';
 import { Admissions, provesAdmission } from './admissions.ts';
@@ -28,8 +28,8 @@ const entries = fc.array(entry, { maxLength: 14 });
 const rolesOf = (admissions: Admissions) =>
   everybody.map((member) => admissions.standing(member)?.role);
 
-it('the roles of members match the reference model after each entry', () => {
-  fc.assert(
+it('the roles of members match the reference model after each entry', async () => {
+  await fc.assert(
     fc.property(entries, (all) => {
       const admissions = new Admissions(roots);
       all.forEach((each, at) => {
@@ -42,14 +42,14 @@ it('the roles of members match the reference model after each entry', () => {
   );
 });
 
-it('roles and proofs do not depend on the order of entries, or on queries in between', () => {
+it('roles and proofs do not depend on the order of entries, or on queries in between', async () => {
   const shuffled = entries.chain((all) =>
     fc.tuple(
       fc.constant(all),
       fc.shuffledSubarray(all, { minLength: all.length, maxLength: all.length }),
     ),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(shuffled, ([one, other]) => {
       const [first, second] = [new Admissions(roots), new Admissions(roots)];
       for (const each of one) first.add(each);
@@ -65,8 +65,8 @@ it('roles and proofs do not depend on the order of entries, or on queries in bet
   );
 });
 
-it('exactly the admitted members have a proof of membership, which verifies against the genesis', () => {
-  fc.assert(
+it('exactly the admitted members have a proof of membership, which verifies against the genesis', async () => {
+  await fc.assert(
     fc.property(entries, (all) => {
       const admissions = new Admissions(roots);
       for (const each of all) admissions.add(each);
@@ -79,15 +79,15 @@ it('exactly the admitted members have a proof of membership, which verifies agai
   );
 });
 
-it('the set of past and present authorities only grows, and does not depend on the order of votes', () => {
+it('the set of past and present authorities only grows, and does not depend on the order of votes', async () => {
   const votes = fc.array(
     fc
       .tuple(who, fc.integer({ min: 2, max: 4 }), fc.constantFrom(['A'], ['A', 'B'], ['B'], ['a']))
       .map(([writer, number, next]) => vote(writer, number, ...next)),
     { maxLength: 14 },
   );
-  fc.assert(
-    fc.property(votes, fc.infiniteStream(fc.nat()), (all, chance) => {
+  await fc.assert(
+    fc.property(votes, fc.iterator(fc.nat(), { minLength: Infinity }), (all, chance) => {
       const { authorities, add } = bound(new Admissions(roots));
       for (const each of all) {
         const before = [...authorities.ever];

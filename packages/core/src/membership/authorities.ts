@@ -135,7 +135,7 @@ export class Authorities {
 
   #succession(): readonly ElectedAuthorities[] {
     const terms: ElectedAuthorities[] = [this.#genesisTerm];
-    for (let last = this.#genesisTerm; ; ) {
+    for (let last = this.#genesisTerm; ;) {
       const next = this.#electedTerm(last.authorities, terms.length + 1);
       if (next === undefined) return terms;
       terms.push(next);

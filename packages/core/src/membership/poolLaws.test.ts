@@ -1,5 +1,5 @@
 // Any set of pool changes and votes for authorities gives the pools of the reference model, in any order.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { fakeSigner } from '../crypto/index.ts';
 import type { MemberId } from '../crypto/types.ts';
@@ -90,8 +90,8 @@ function poolsByTheRules(all: readonly Entry[], authorities: readonly MemberId[]
   });
 }
 
-it('pools match the reference model after each entry, with or without queries in between', () => {
-  fc.assert(
+it('pools match the reference model after each entry, with or without queries in between', async () => {
+  await fc.assert(
     fc.property(entries, fc.array(fc.boolean()), (all, asked) => {
       const { admissions, pools, take } = bookOf();
       all.forEach((entry, at) => {
@@ -105,14 +105,14 @@ it('pools match the reference model after each entry, with or without queries in
   );
 });
 
-it('pools do not depend on the order in which entries arrive', () => {
+it('pools do not depend on the order in which entries arrive', async () => {
   const shuffled = entries.chain((all) =>
     fc.tuple(
       fc.constant(all),
       fc.shuffledSubarray([...all], { minLength: all.length, maxLength: all.length }),
     ),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(shuffled, ([one, other]) => {
       const [first, second] = [bookOf(), bookOf()];
       for (const entry of one) first.take(entry);
@@ -138,8 +138,8 @@ it('pools start as those of the genesis, and stay the same object until a change
   expect(pools.current.get('classic')).toBe(born[1]);
 });
 
-it('the pool changes of a removed authority persist if a remaining authority has signed them again', () => {
-  fc.assert(
+it('the pool changes of a removed authority persist if a remaining authority has signed them again', async () => {
+  await fc.assert(
     fc.property(fc.array(word, { maxLength: 8 }), (all) => {
       const { pools, take } = bookOf();
       take(vote('A', 2, 'A', 'B'));

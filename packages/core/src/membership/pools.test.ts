@@ -1,5 +1,5 @@
 // Pools that grow: which requests count, who owns the new addresses, and what stays reserved.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { fakeSigner, fakeVerify, toHex } from '../crypto/index.ts';
 import {
@@ -97,13 +97,13 @@ describe('the record that grows a pool', () => {
     expect(decodeEntry(encodeEntry(request('10.0.0.0/15', '10.1.0.1/16'))).ok).toBe(false);
   });
 
-  test('gives only the new addresses an owner, in whatever order records arrive', () => {
+  test('gives only the new addresses an owner, in whatever order records arrive', async () => {
     const grant = signedBy(
       'ann',
       successorRecord([up.body, ...addedRoots(down)], '10.0.0.0/15', 'bob'),
     );
     const bytes = new Set<string>();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.shuffledSubarray([down, up, grant], { minLength: 3 }), (records) => {
         const view = viewOf();
         for (const record of records) view.add(record);

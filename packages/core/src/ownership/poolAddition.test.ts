@@ -1,5 +1,5 @@
 // Records that add pools: which member may write them, and that their order of arrival does not matter.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { fakeSigner, fakeVerify, toHex } from '../crypto/index.ts';
 import {
@@ -70,10 +70,10 @@ test('the owner of the keystone owns all of a pool that it adds, and can grant f
   expect(view.disputes()).toEqual([]);
 });
 
-test('the view does not depend on the order of arrival, even if the owner adds two pools with one name', () => {
+test('the view does not depend on the order of arrival, even if the owner adds two pools with one name', async () => {
   const entries = [...history, adding(request('more', '10.9.0.0/19'))];
   const whole = { minLength: entries.length, maxLength: entries.length };
-  const views = fc.sample(fc.shuffledSubarray(entries, whole), 60).map((order) => {
+  const views = (await fc.sample(fc.shuffledSubarray(entries, whole), 60)).map((order) => {
     const view = createView({ network, roots: [wholePool] });
     for (const record of order) view.add(record);
     return `${toHex(view.canonicalBytes())} ${view.added.length}`;

@@ -1,5 +1,5 @@
 // How dispute resolutions change the view: which records are upheld and which are voided, in any order of arrival.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { recordId } from '../entries/index.ts';
 import type { RecordBody, RecordId, SignedRecord } from '../entries/types.ts';
@@ -204,7 +204,7 @@ test('the parties to a dispute include the current owners on each conflicting br
   ]);
 });
 
-const [born] = fc.sample(history(), 1) as [History];
+const [born] = (await fc.sample(history(), 1)) as [History];
 
 function viewAfter(
   records: readonly SignedRecord[],
@@ -221,7 +221,7 @@ function viewAfter(
   return view;
 }
 
-test('the view depends neither on the order of records nor on when the dispute resolution arrives', () => {
+test('the view depends neither on the order of records nor on when the dispute resolution arrives', async () => {
   const cases = history().chain(({ records }) => {
     const known = records.map(({ body }) => recordId(body));
     return fc.tuple(
@@ -231,7 +231,7 @@ test('the view depends neither on the order of records nor on when the dispute r
       fc.nat(records.length),
     );
   });
-  fc.assert(
+  await fc.assert(
     fc.property(cases, ([records, shuffled, stands, at]) => {
       const one = viewAfter(records, stands, records.length);
       const other = viewAfter(shuffled, stands, at);

@@ -1,5 +1,5 @@
 // Properties of the ownership view over random histories of two tiny pools, with Byzantine records and any order of arrival.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   comparePrefix,
@@ -18,7 +18,7 @@ import { createView } from './index.ts';
 import type { Ownership, OwnershipView } from './types.ts';
 
 const owners = ['ann', 'bob', 'cid'] as const;
-const [born] = fc.sample(history(), 1) as [History];
+const [born] = (await fc.sample(history(), 1)) as [History];
 const { network } = born;
 /** The view sorts pools by name, whatever the order of the root records. */
 const roots = born.roots.toReversed();
@@ -54,14 +54,14 @@ function inOrder(pieces: readonly Ownership[]): readonly Ownership[] {
   );
 }
 
-test('a view has the same bytes for any order and repetition of its records', () => {
+test('a view has the same bytes for any order and repetition of its records', async () => {
   const orders = histories.chain((records) =>
     fc.tuple(
       fc.constant(records),
       fc.shuffledSubarray([...records, ...records.slice(0, 2)], { minLength: records.length + 1 }),
     ),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(orders, ([records, shuffled]) => {
       const all = [...shuffled, ...records];
       const [one, other] = [viewOf(records), viewOf(all)];
@@ -75,8 +75,8 @@ test('a view has the same bytes for any order and repetition of its records', ()
   );
 });
 
-test('pieces are sorted, maximal and cover each address once, and all other queries agree with them', () => {
-  fc.assert(
+test('pieces are sorted, maximal and cover each address once, and all other queries agree with them', async () => {
+  await fc.assert(
     fc.property(histories, (records) => {
       const view = viewOf(records);
       const pieces = piecesOf(view);
@@ -113,8 +113,8 @@ test('pieces are sorted, maximal and cover each address once, and all other quer
   );
 });
 
-test('a piece is marked as disputed exactly if a reported dispute between two records overlaps it', () => {
-  fc.assert(
+test('a piece is marked as disputed exactly if a reported dispute between two records overlaps it', async () => {
+  await fc.assert(
     fc.property(histories, (records) => {
       const view = viewOf(records);
       const disputes = view.disputes();
@@ -140,8 +140,8 @@ test('a piece is marked as disputed exactly if a reported dispute between two re
   );
 });
 
-test('add reports exactly the pieces that changed, and assess predicts its outcome', () => {
-  fc.assert(
+test('add reports exactly the pieces that changed, and assess predicts its outcome', async () => {
+  await fc.assert(
     fc.property(histories, (records) => {
       const view = createView({ network, roots });
       for (const record of records) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { bitsOf, enclosingPrefix, formatPrefix } from '../address/index.ts';
 import { must } from '../result.ts';
@@ -84,7 +84,7 @@ test('checkPool refuses an invalid pool object as strictly as the parser does', 
   expect(refused({ name: 'a\n' })).toBe(true);
 });
 
-test('any ordinary prefix makes a valid pool with the default block size', () => {
+test('any ordinary prefix makes a valid pool with the default block size', async () => {
   const prefix = fc
     .tuple(fc.constantFrom<4 | 6>(4, 6), fc.bigInt({ min: 0n, max: 2n ** 24n - 1n }), fc.nat(104))
     .map(([family, low, spare]) => {
@@ -92,7 +92,7 @@ test('any ordinary prefix makes a valid pool with the default block size', () =>
       const base = family === 4 ? 10n << 24n : 0xfdn << 120n;
       return enclosingPrefix({ family, value: base + low }, Math.max(8, bits - spare));
     });
-  fc.assert(
+  await fc.assert(
     fc.property(prefix, (any) => {
       const pool = must(parsePoolSpec(`p=${formatPrefix(any)}`));
       const bits = bitsOf(any.family);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { fakeSigner, fakeVerify } from '../crypto/index.ts';
 import { recordId, signRecord } from '../entries/idsAndSignatures.ts';
@@ -34,8 +34,8 @@ const book = (...proofs: readonly SignedRegister[]) => {
 };
 
 describe('a chain of guardian sets', () => {
-  it('is reconstructed from its proofs in any order', () => {
-    fc.assert(
+  it('is reconstructed from its proofs in any order', async () => {
+    await fc.assert(
       fc.property(fc.shuffledSubarray(stops, { minLength: 3 }), (proofs) => {
         const { book: filled, learned } = book(...proofs, ...proofs);
         const found = [1, 2, 3, 4].map((epoch) => filled.setOf(owner, epoch));
@@ -139,12 +139,12 @@ describe('a chain of guardian sets', () => {
     }
   });
 
-  it('that a Byzantine owner has forked accepts certificates of both branches, and reports one in any order of arrival', () => {
+  it('that a Byzantine owner has forked accepts certificates of both branches, and reports one in any order of arrival', async () => {
     const other = setOf(2, 'y', 'z', 'x');
     const later = setOf(3, 'y');
     const proofs = [...stops, stop(first, other), stop(other, later, 'y', 'z')];
     const turned = { ...other, members: [...other.members].reverse() };
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.shuffledSubarray([...proofs, stop(first, turned)], { minLength: 6 }),
         (some) => {

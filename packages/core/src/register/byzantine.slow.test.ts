@@ -70,7 +70,7 @@ function walk(seed: number, { names, loss, interruption, silence }: Troubles): s
     };
     let step = first;
     send(step);
-    for (let rounds = 0; step.outcome === undefined && rounds < 10; ) {
+    for (let rounds = 0; step.outcome === undefined && rounds < 10;) {
       const [next] = queue.splice(draw.below(queue.length), 1);
       if (next === undefined) {
         rounds += 1;

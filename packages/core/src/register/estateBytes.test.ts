@@ -1,5 +1,5 @@
 import { encode } from 'cborg';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { equalBytes, toHex } from '../crypto/bytes.ts';
 import type { Estate, Holding } from '../estate/types.ts';
@@ -30,8 +30,8 @@ const estate: fc.Arbitrary<Estate> = fc.record(
   { requiredKeys: ['member', 'holdings', 'out', 'in', 'outbox', 'guardians', 'bootNonce'] },
 );
 
-it('estateBytes equals canonical CBOR, also when it reuses cached holdings', () => {
-  fc.assert(
+it('estateBytes equals canonical CBOR, also when it reuses cached holdings', async () => {
+  await fc.assert(
     fc.property(estate, (value) => {
       const whole = toHex(encode(['hedgerow/estate/1', value]));
       expect(toHex(estateBytes(value))).toBe(whole);

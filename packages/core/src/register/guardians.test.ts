@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   ballotAfter,
@@ -41,12 +41,12 @@ describe('current guardians', () => {
     expect(chooseGuardians(members.slice(0, 6), 'm0', 'm0', six)).toHaveLength(4);
   });
 
-  it('are all kept when the choice is repeated with the same members, whatever their zones', () => {
+  it('are all kept when the choice is repeated with the same members, whatever their zones', async () => {
     const zones = fc.array(fc.constantFrom('', 'a', 'b', 'c', 'd'), {
       minLength: 5,
       maxLength: 14,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(zones, (all) => {
         const members = all.map((zone, at) => ({ member: `m${at}`, store: 's', zone }));
         const first = chooseGuardians(members, 'm0');
@@ -102,8 +102,8 @@ describe('the choice of guardians', () => {
     expect(few.sort()).toEqual([0, 0, 1, 1]);
   });
 
-  it('ignores the order of members, and changes by at most one guardian when a member leaves', () => {
-    fc.assert(
+  it('ignores the order of members, and changes by at most one guardian when a member leaves', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 6, max: 40 }), fc.nat(39), fc.nat(39), (size, gone, self) => {
         const members = cluster(size);
         const me = `m${self % size}`;
@@ -121,8 +121,8 @@ describe('the choice of guardians', () => {
     );
   });
 
-  it('returns guardians sorted, with their store ids', () => {
-    fc.assert(
+  it('returns guardians sorted, with their store ids', async () => {
+    await fc.assert(
       fc.property(fc.shuffledSubarray([...cluster(12, 3)], { minLength: 1 }), (members) => {
         const self = members[0]?.member as string;
         const chosen = chooseGuardians(members, self);

@@ -1,9 +1,9 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isOnPath, merklePath, merklePaths, merkleRoot } from './merkle.ts';
 
-it('a Merkle path proves each id of a list, and no other', () => {
-  fc.assert(
+it('a Merkle path proves each id of a list, and no other', async () => {
+  await fc.assert(
     fc.property(
       fc.uniqueArray(fc.string({ minLength: 1 }), { minLength: 1, maxLength: 40 }),
       (ids) => {

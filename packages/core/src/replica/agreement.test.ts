@@ -1,5 +1,5 @@
 // Runs the plain and the Yjs replica through the same histories, with lost, repeated and reordered updates and restored members.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { entryId, memberEntryId, type SignedEntry } from '../entries/index.ts';
 import { freshLedger } from './fixtures.ts';
@@ -184,8 +184,8 @@ function outcome(received: Received | undefined): unknown {
   return { added, change, code: refused?.code, stored: update !== undefined };
 }
 
-test('the plain and the Yjs replica agree on every history, and their contents depend only on their entries', () => {
-  fc.assert(
+test('the plain and the Yjs replica agree on every history, and their contents depend only on their entries', async () => {
+  await fc.assert(
     fc.property(histories, (history) => {
       const [plain, yjs] = [plainCluster(), yjsCluster()];
       for (const event of history) {
@@ -204,8 +204,8 @@ test('the plain and the Yjs replica agree on every history, and their contents d
   );
 });
 
-test('anti-entropy brings all replicas to the union of their entries', () => {
-  fc.assert(
+test('anti-entropy brings all replicas to the union of their entries', async () => {
+  await fc.assert(
     fc.property(histories, (history) => {
       const cluster = plainCluster();
       for (const event of history) cluster.apply(event);

@@ -1,7 +1,7 @@
 // Both kinds of replica compute the same checkpoint from a cut, and continue from it.
 
 import { decode, encode } from 'cborg';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   baseId,
@@ -66,7 +66,7 @@ const undisputed = Array.from({ length: 120 }, (_, n) => n).filter(
 );
 
 describe.each(kinds)('a %s replica', (_, make) => {
-  it('has the same view after a checkpoint as with the whole history, wherever the cut is', () => {
+  it('has the same view after a checkpoint as with the whole history, wherever the cut is', async () => {
     const order = fc.shuffledSubarray(undisputed, { minLength: 2, maxLength: 40 });
     const property = fc.property(order, fc.nat(), (numbers, at) => {
       const entries = numbers.map(sample);
@@ -82,7 +82,7 @@ describe.each(kinds)('a %s replica', (_, make) => {
       expect(cut.admissions.members()).toEqual(whole.admissions.members());
       expect(cut.registers.isGone('silent')).toBe(whole.registers.isGone('silent'));
     });
-    fc.assert(property, { numRuns: 25 });
+    await fc.assert(property, { numRuns: 25 });
   });
 
   it("keeps entries after the checkpoint's cut at their log positions, so a peer without the checkpoint can sync", () => {

@@ -1,5 +1,5 @@
 // Fuzzes the Yjs replica: nothing throws, no unsigned entry gets in, and honest replicas still agree. Pass a failing run's seed to `fuzz` to repeat it.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Doc, encodeStateAsUpdate, encodeStateVector } from 'yjs';
 import { concat, equalBytes, fakeSigner } from '../crypto/index.ts';
@@ -125,10 +125,10 @@ function state(replica: YjsReplica): unknown {
   return [replica.hash(), replica.vector(), encodeStateVector(replica.doc), replica.size];
 }
 
-function fuzz(numRuns: number, seed: number): void {
+async function fuzz(numRuns: number, seed: number): Promise<void> {
   const everything = new Set([...a.ids(), ...b.ids()]);
   const seen = { refused: 0, accepted: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(traffic, (arriving) => {
       const target = make('c');
       for (const bytes of arriving) {
@@ -152,12 +152,12 @@ function fuzz(numRuns: number, seed: number): void {
 test('corrupted and forged updates add no unsigned entry, and do not prevent convergence', () =>
   fuzz(150, 20_261_121));
 
-test('corrupted vectors neither throw nor change the replica', () => {
+test('corrupted vectors neither throw nor change the replica', async () => {
   const vector = bytesOf(a.vector());
   const changed = fc
     .tuple(fc.nat(vector.length), fc.uint8Array({ maxLength: 12 }))
     .map(([index, more]) => concat(vector.subarray(0, index), more, vector.subarray(index + 1)));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(changed, fc.uint8Array({ maxLength: 60 })), (bytes) => {
       const before = state(a);
       const missing = a.diff(bytes);

@@ -1,5 +1,5 @@
 // The ledger depends only on the set of entries, even if records precede their proofs or proofs arrive out of order.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { fakeSigner } from '../crypto/index.ts';
 import {
@@ -125,7 +125,7 @@ test("a reclaim takes effect only with the votes of the owner's proven guardians
   expect(owners(everything)).toEqual(['next', 'next', 'next', 'next', 'silent']);
 });
 
-test('equal sets of entries have equal ledgers, whatever the order and the repetition', () => {
+test('equal sets of entries have equal ledgers, whatever the order and the repetition', async () => {
   const some = fc.subarray(everything).chain((entries) => {
     const all = { minLength: entries.length };
     const twice = [...entries, ...entries];
@@ -135,7 +135,7 @@ test('equal sets of entries have equal ledgers, whatever the order and the repet
       fc.shuffledSubarray(entries, all),
     );
   });
-  fc.assert(
+  await fc.assert(
     fc.property(some, (orders) => {
       const [first, ...others] = orders.map((entries) => {
         const ledger = freshLedger();

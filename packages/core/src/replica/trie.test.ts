@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { sha256Hex, toHex, utf8 } from '../crypto/index.ts';
 import { emptyTrie, trieAdd, trieEntries, trieGet, trieHash, trieSliceHash } from './trie.ts';
@@ -26,8 +26,8 @@ function trieOf(list: readonly string[]) {
   return list.reduce((trie, id) => trieAdd(trie, named(id)), emptyTrie<Named>());
 }
 
-test('a trie holds exactly the added entries, in order of their ids', () => {
-  fc.assert(
+test('a trie holds exactly the added entries, in order of their ids', async () => {
+  await fc.assert(
     fc.property(ids, (list) => {
       const trie = trieOf(list);
       const sorted = [...list].sort();
@@ -40,8 +40,8 @@ test('a trie holds exactly the added entries, in order of their ids', () => {
   );
 });
 
-test('the hash of a trie does not depend on the order of insertion, or on earlier hash queries', () => {
-  fc.assert(
+test('the hash of a trie does not depend on the order of insertion, or on earlier hash queries', async () => {
+  await fc.assert(
     fc.property(ids, fc.nat(59), (list, at) => {
       const other = [...list].reverse();
       let grown = emptyTrie<Named>();
@@ -54,8 +54,8 @@ test('the hash of a trie does not depend on the order of insertion, or on earlie
   );
 });
 
-test('a trie lists the ids with a given prefix, and their hash depends on no other id', () => {
-  fc.assert(
+test('a trie lists the ids with a given prefix, and their hash depends on no other id', async () => {
+  await fc.assert(
     fc.property(ids, ids, fc.integer({ min: 1, max: 63 }), (one, other, digits) => {
       const [a, b] = [trieOf(one), trieOf(other)];
       const prefixes = new Set(
@@ -73,8 +73,8 @@ test('a trie lists the ids with a given prefix, and their hash depends on no oth
   );
 });
 
-test('every addition changes the hash, and leaves the previous trie unchanged', () => {
-  fc.assert(
+test('every addition changes the hash, and leaves the previous trie unchanged', async () => {
+  await fc.assert(
     fc.property(ids, (list) => {
       const seen = new Set<string>();
       let trie = emptyTrie<Named>();

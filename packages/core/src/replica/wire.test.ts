@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { applyUpdate, Doc, encodeStateAsUpdate, encodeStateVector, mergeUpdates } from 'yjs';
 import { maxUpdateBytes, maxValueBytes } from './limits.ts';
@@ -38,8 +38,8 @@ function ordered(structs: readonly YjsItem[]): YjsItem[] {
 }
 
 describe('Yjs 13.6', () => {
-  test('encodes transactions, whole documents and merged updates to the same bytes as encodeUpdate', () => {
-    fc.assert(
+  test('encodes transactions, whole documents and merged updates to the same bytes as encodeUpdate', async () => {
+    await fc.assert(
       fc.property(histories, (history) => {
         const { doc, updates, structs } = byYjs(history);
         expect(updates).toEqual(structs.map((struct) => encodeUpdate([struct])));
@@ -51,8 +51,8 @@ describe('Yjs 13.6', () => {
     );
   });
 
-  test('applies the output of encodeUpdate', () => {
-    fc.assert(
+  test('applies the output of encodeUpdate', async () => {
+    await fc.assert(
       fc.property(histories, (history) => {
         const { structs } = byYjs(history);
         const doc = new Doc();
@@ -65,8 +65,8 @@ describe('Yjs 13.6', () => {
     );
   });
 
-  test('encodes state vectors to the same bytes as encodeVector', () => {
-    fc.assert(
+  test('encodes state vectors to the same bytes as encodeVector', async () => {
+    await fc.assert(
       fc.property(histories, (history) => {
         const { doc, clocks } = byYjs(history);
         expect(encodeVector(clocks)).toEqual(encodeStateVector(doc));
@@ -77,8 +77,8 @@ describe('Yjs 13.6', () => {
   });
 });
 
-test('decoding is the inverse of encoding', () => {
-  fc.assert(
+test('decoding is the inverse of encoding', async () => {
+  await fc.assert(
     fc.property(histories, (history) => {
       const structs = ordered(byYjs(history).structs);
       expect(decodeUpdate(encodeUpdate(structs))).toEqual({ ok: true, value: structs });
@@ -87,9 +87,9 @@ test('decoding is the inverse of encoding', () => {
   );
 });
 
-test('only the canonical encoding of an update decodes', () => {
+test('only the canonical encoding of an update decodes', async () => {
   const update = encodeUpdate(ordered(byYjs([...'abc'].map(written)).structs));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(update.length - 1), fc.nat(255), (at, byte) => {
       const changed = Uint8Array.from(update);
       changed[at] = byte;

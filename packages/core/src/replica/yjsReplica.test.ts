@@ -124,7 +124,7 @@ describe('a restart', () => {
   test('from a snapshot gives the same replica', () => {
     const before = make('a');
     const many = Array.from({ length: 3000 }, (_, n) => grant(n));
-    for (let left = true; left; ) {
+    for (let left = true; left;) {
       const update = before.prepare(many);
       if (update !== undefined) before.receive(update);
       left = update !== undefined;

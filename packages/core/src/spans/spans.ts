@@ -102,7 +102,7 @@ export function countSpans(spans: readonly Span[]): bigint {
 /** The fewest prefixes that cover exactly this span, in address order. */
 export function prefixesOf({ family, first, last }: Span): readonly Prefix[] {
   const prefixes: Prefix[] = [];
-  for (let next = first; next <= last; ) {
+  for (let next = first; next <= last;) {
     let prefix: Prefix = { family, value: next, length: bitsOf(family) };
     while (prefix.length > 0) {
       const wider = enclosingPrefix(prefix, prefix.length - 1);

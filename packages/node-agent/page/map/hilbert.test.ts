@@ -1,5 +1,5 @@
 import { type Prefix, prefixOf, splitInto } from '@hedgerow/core/address';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { neighbour, prefixAt, type Rect, rectOf } from './hilbert.ts';
 
@@ -45,9 +45,9 @@ describe('a pool on the map', () => {
   });
 });
 
-test("the centre of a prefix's rectangle maps back to that prefix, in pools of any size", () => {
+test("the centre of a prefix's rectangle maps back to that prefix, in pools of any size", async () => {
   const pools = ['10.0.0.0/8', '10.128.0.0/9', '10.0.3.128/25', 'fd00::/64', 'fd00:0:0:8000::/49'];
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.constantFrom(...pools),
       fc.nat(),

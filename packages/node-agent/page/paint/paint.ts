@@ -45,7 +45,7 @@ function paintAreas(
   { style, colours, selectedMember, isUnreachable }: Picture,
   visibleAreas: readonly VisibleArea[],
 ): void {
-  for (let from = 0; from < visibleAreas.length; ) {
+  for (let from = 0; from < visibleAreas.length;) {
     const { owner = '' } = visibleAreas[from]?.area ?? {};
     let to = from;
     while (visibleAreas[to]?.area.owner === owner) to += 1;

@@ -46,7 +46,7 @@ function unescapeInPlace(rest: Buffer): Buffer {
   const decoder = new StringDecoder();
   let length = 0;
   let highSurrogate = '';
-  for (let start = 0; start < bytes.length; ) {
+  for (let start = 0; start < bytes.length;) {
     const end = endOfSlice(bytes, start);
     const text = highSurrogate + JSON.parse(`"${decoder.write(bytes.subarray(start, end))}"`);
     // Keep the first half of a surrogate pair for the next slice, because UTF-8 encodes both halves together.

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S node --disable-warning=ExperimentalWarning
+#!/usr/bin/env node
 /** The entry point of the `hedgerow` executable. */
 import { nodeVersionProblem } from '../support/nodeVersion.ts';
 import { processIo } from './io.ts';

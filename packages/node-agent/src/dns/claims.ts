@@ -2,7 +2,6 @@
  * Decides which Compose project a DNS name leads to. A name that two projects claim leads to neither. Once a name has
  * led to a project, that claim never ends, because no host can tell when its last client is gone. It is pure.
  */
-/// <reference lib="es2024.collection" />
 import { type NameRecord, noProject, type Project, projectsByAddress } from './names.ts';
 import type { SentServiceCopy } from './sentCopies.ts';
 

@@ -1,5 +1,4 @@
 /** Builds the warnings about DNS names that could lead to the wrong container. */
-/// <reference lib="es2024.collection" />
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import type { NameClaim } from './claims.ts';
 import type { ServiceCopies } from './copies.ts';

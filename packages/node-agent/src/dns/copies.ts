@@ -3,7 +3,6 @@
  * on several members, a host serves only one member's. Once copies have run together, the host stays with its copy
  * until that is removed, also while it is stopped or its member is unreachable. It is pure.
  */
-/// <reference lib="es2024.collection" />
 import type { MemberFacts } from './claims.ts';
 import { boundMember, type CopyUseFacts } from './copiesInUse.ts';
 import {

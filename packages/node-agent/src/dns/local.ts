@@ -1,5 +1,4 @@
 /** Reads the names of this node's containers from the run directory, and applies the limits on names and members. */
-/// <reference lib="es2024.collection" />
 import type { RunPlace } from '@hedgerow/core/internal/claims';
 import { aliasesOf } from '@hedgerow/core/internal/claims';
 import type { MemberId } from '@hedgerow/core/internal/crypto';

@@ -2,7 +2,6 @@
  * Finds the plain names, such as `db`, that mean two projects to one Docker container. The order of its networks does
  * not matter: while the container on the first network is stopped, Docker answers from the next. It is pure.
  */
-/// <reference lib="es2024.collection" />
 import type { DockerContainer } from '../containers/rundir/dockerNames.ts';
 import { noProject } from './names.ts';
 

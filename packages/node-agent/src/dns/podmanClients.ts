@@ -2,7 +2,6 @@
  * Finds the Podman containers for which a plain name, such as `db`, has two meanings. Podman answers from the client's
  * own networks, but while the container there is stopped, the client's search list leads on to our domain.
  */
-/// <reference lib="es2024.collection" />
 import { dnsDomain } from '@hedgerow/core/internal/claims';
 import { listDirectory, textOrEmpty } from '../support/files.ts';
 import { noProject } from './names.ts';

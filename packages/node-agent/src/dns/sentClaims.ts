@@ -1,5 +1,4 @@
 /** The form in which members send each other their claims on DNS names. It has ages, because their clocks may differ. */
-/// <reference lib="es2024.collection" />
 import type { NameClaim } from './claims.ts';
 import { isDnsName, truncateToBytes } from './names.ts';
 

@@ -1,5 +1,4 @@
 /** Decides which of the members' DNS names this host serves, and explains the others. */
-/// <reference lib="es2024.collection" />
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import type { DnsName } from '../contract/status.ts';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { diffSnapshots, emptySnapshot, History, retentionMs } from './history.ts';
 import type { Snapshot } from './snapshot.ts';
@@ -15,8 +15,8 @@ const snapshots = fc
   .dictionary(fc.constantFrom('p a', 'p b', 'p c', 'p d'), fc.constantFrom('alder', 'birch'))
   .map(owned);
 
-test("the map's history rebuilds any sequence of snapshots from their differences", () => {
-  fc.assert(
+test("the map's history rebuilds any sequence of snapshots from their differences", async () => {
+  await fc.assert(
     fc.property(fc.array(snapshots, { minLength: 1, maxLength: 8 }), (moments) => {
       const [start = emptySnapshot] = moments;
       const history = new History({ start, startMs: 0, changes: [] });

@@ -1,5 +1,4 @@
 /** What `hedgerow map` and the live map say that a host has in a pool: its ranges, or else the space that it owns. */
-/// <reference lib="es2024.collection" />
 
 import { type Cidr, formatPrefix, mergePrefixes, prefixOf } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/internal/crypto';

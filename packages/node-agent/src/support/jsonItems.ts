@@ -28,7 +28,7 @@ export function* jsonItems(json: Buffer, brackets: '[]' | '{}'): Generator<Buffe
     throw new SyntaxError(`it does not end with "${brackets[1]}"`);
   const inner = trimBytes(trimmed.subarray(1, -1));
   if (inner.length === 0) return;
-  for (let start = 0; start <= inner.length; ) {
+  for (let start = 0; start <= inner.length;) {
     const end = endOfItem(inner, start);
     yield trimBytes(inner.subarray(start, end));
     start = end + 1;

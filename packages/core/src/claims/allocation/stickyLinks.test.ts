@@ -1,5 +1,5 @@
 // Sticky names, compared with a model of who had which address, and killed at each file operation.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { formatAddress, parseAddress, prefixOf } from '../../address/index.ts';
 import { must } from '../../result.ts';
@@ -87,8 +87,8 @@ const steps = fc.array(
 /** Four containers with sticky names, and two without. */
 const names: readonly (string | undefined)[] = ['a', 'b', 'c', 'd', undefined, undefined];
 
-test('in any sequence of ADD and DEL, no address is duplicated, and a name gets its address back unless another container used it', () => {
-  fc.assert(
+test('in any sequence of ADD and DEL, no address is duplicated, and a name gets its address back unless another container used it', async () => {
+  await fc.assert(
     fc.property(steps, fc.boolean(), (all, countsLinks) => {
       const bed = sticky(countsLinks);
       const live = new Map<number, { readonly id: string; readonly address: string }>();

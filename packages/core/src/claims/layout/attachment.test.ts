@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { enclosingPrefix } from '../../address/index.ts';
 import { checkAttachment, ownerText, parseOwnerText } from './attachment.ts';
@@ -7,8 +7,8 @@ import { formatRecord, maxCandidates, parseRecord } from './record.ts';
 const name = fc.stringMatching(/^[a-zA-Z0-9][a-zA-Z0-9_.-]{0,60}$/);
 const ifname = fc.stringMatching(/^[!-.0-9;-~]{1,15}$/).filter((text) => !/^\.{1,2}$/.test(text));
 
-test('an attachment round-trips through its string form', () => {
-  fc.assert(
+test('an attachment round-trips through its string form', async () => {
+  await fc.assert(
     fc.property(name, name, ifname, (network, containerId, ifname) => {
       const attachment = { network, containerId, ifname };
       expect(checkAttachment(attachment).ok).toBe(true);
@@ -44,8 +44,8 @@ test.each([
   },
 );
 
-test('a claim record round-trips with any network namespace name', () => {
-  fc.assert(
+test('a claim record round-trips with any network namespace name', async () => {
+  await fc.assert(
     fc.property(
       fc.constantFrom(4 as const, 6 as const),
       fc.bigInt(0n, 2n ** 32n - 1n),

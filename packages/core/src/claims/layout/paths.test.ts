@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { enclosingPrefix } from '../../address/index.ts';
 import type { Address } from '../../address/types.ts';
@@ -10,8 +10,8 @@ const addresses: fc.Arbitrary<Address> = fc.oneof(
   fc.bigInt(0n, 300n).map((value) => ({ family: 6 as const, value })),
 );
 
-test('every address and block round-trips through its file name', () => {
-  fc.assert(
+test('every address and block round-trips through its file name', async () => {
+  await fc.assert(
     fc.property(addresses, fc.nat(8), (address, bits) => {
       const name = addressName(address);
       expect(name).toMatch(/^[0-9a-f][0-9a-f.-]*$/);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { maxNames } from '../../claims/messages/namesFile.ts';
 import { encodeMessage } from '../../codec/index.ts';
@@ -24,8 +24,8 @@ const binding = fc.record(
   { requiredKeys: ['pool', 'prefix', 'version', 'key', 'sinceMs'] },
 );
 
-test('the order in which bindings arrive does not matter', () => {
-  fc.assert(
+test('the order in which bindings arrive does not matter', async () => {
+  await fc.assert(
     fc.property(fc.array(binding), (all) => {
       expect(hashOfNameTable(tableOf(all.toReversed()))).toBe(
         hashOfNameTable(tableOf([...all, ...all])),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { defaultTuning } from '../contract/index.ts';
 import { zeroAllocationRate } from '../state/index.ts';
@@ -76,10 +76,10 @@ describe('the low watermark with default settings', () => {
     );
   });
 
-  it('stays between lowFree and highFree for any demand, even if the clock jumps', () => {
+  it('stays between lowFree and highFree for any demand, even if the clock jumps', async () => {
     const event = fc.record({ taken: fc.nat(100_000), nowMs: fc.integer({ min: -1e6, max: 1e9 }) });
     const tuning = fc.record({ lowFree: fc.nat(300), highFree: fc.nat(300) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(event), tuning, fc.integer(), (events, marks, atMs) => {
         let pace = zeroAllocationRate;
         for (const { taken, nowMs } of events) pace = addAllocations(pace, taken, nowMs, lead);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { fakeSigner, fakeVerify } from '../../crypto/index.ts';
 import { firstEstate } from '../../estate/index.ts';
@@ -222,9 +222,9 @@ describe('a node with an adaptive low watermark', () => {
     expect(solo.withdrawals).toBeGreaterThan(0);
   });
 
-  test('bounds its free addresses, and opens no block in the idle minute after a withdrawal', () => {
+  test('bounds its free addresses, and opens no block in the idle minute after a withdrawal', async () => {
     const wave = fc.record({ adds: fc.nat({ max: 60 }), dels: fc.nat({ max: 60 }) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(wave, { minLength: 5, maxLength: 25 }), (waves) => {
         const solo = new Solo({ withdrawAfterMs: 20_000 }, lateMs);
         for (const { adds, dels } of waves) {

@@ -1,5 +1,5 @@
 // The generated values are valid, and fast-check can shrink them.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { enclosingPrefix, formatPrefix, parseCidr } from '../../address/index.ts';
 import { fakeVerify } from '../../crypto/index.ts';
@@ -12,9 +12,22 @@ import { allFaultEvents } from '../events/index.ts';
 import { check, simulate } from '../run/index.ts';
 import { address, faults, history, pool, pools, prefix, script } from './index.ts';
 
+/** The smallest script that fast-check finds for a property that must fail. */
+async function shrunkFailure(property: fc.Property<[Script]>, seed: number) {
+  let smallest: Script | undefined;
+  const recorder = () => ({
+    onAllRunsComplete({ counterexample }: fc.RunDetails<[Script]>) {
+      smallest = counterexample?.[0];
+    },
+  });
+  const run = async () => await fc.assert(property, { seed, plugins: [recorder] });
+  await expect(run).rejects.toThrow('Property failed');
+  return smallest;
+}
+
 describe('generated', () => {
-  it('addresses lie in the requested prefix, and prefixes are canonical', () => {
-    fc.assert(
+  it('addresses lie in the requested prefix, and prefixes are canonical', async () => {
+    await fc.assert(
       fc.property(address({ within: ['10.1.0.0/24'] }), prefix(), (inside, any) => {
         expect(formatPrefix(enclosingPrefix(inside, 24))).toBe('10.1.0.0/24');
         expect(parseCidr(formatPrefix(any))).toEqual({ ok: true, value: any });
@@ -22,8 +35,8 @@ describe('generated', () => {
     );
   });
 
-  it('pools are valid alone and together, and no larger than requested', () => {
-    fc.assert(
+  it('pools are valid alone and together, and no larger than requested', async () => {
+    await fc.assert(
       fc.property(pools({ blocks: 8 }), pool(), (together, alone) => {
         expect(checkPools(together)).toMatchObject({ ok: true });
         expect(checkPools([alone])).toMatchObject({ ok: true });
@@ -34,9 +47,9 @@ describe('generated', () => {
     );
   });
 
-  it('histories contain active, disputed, pending and void records', () => {
+  it('histories contain active, disputed, pending and void records', async () => {
     const seen = new Set<string | undefined>();
-    fc.assert(
+    await fc.assert(
       fc.property(history({ pools: { a: '10.0.0.0/30' } }), ({ network, roots, records }) => {
         const view = createView({ network, roots });
         for (const record of records) {
@@ -50,18 +63,18 @@ describe('generated', () => {
     expect([...seen].sort()).toEqual(['active', 'disputed', 'pending', 'void']);
   });
 
-  it('rates of faults stay within their bounds', () => {
-    fc.assert(fc.property(faults(), (rates) => checkFaults(rates) === rates));
+  it('rates of faults stay within their bounds', async () => {
+    await fc.assert(fc.property(faults(), (rates) => checkFaults(rates) === rates));
   });
 });
 
 describe('generated scripts', () => {
-  it('run with generated pools without violating an invariant', () => {
+  it('run with generated pools without violating an invariant', async () => {
     const parts = [
       script({ nodes: 3, lastsMs: 60_000, actions: 8 }),
       pools({ blocks: 16 }),
     ] as const;
-    fc.assert(
+    await fc.assert(
       fc.property(...parts, (drawn, some) => {
         check({ script: drawn, pools: some, shrink: false });
       }),
@@ -69,7 +82,7 @@ describe('generated scripts', () => {
     );
   });
 
-  it('shrink to one event on one node when an invariant is violated', () => {
+  it('shrink to one event on one node when an invariant is violated', async () => {
     const never = () => [
       {
         invariant: 'P1',
@@ -77,14 +90,13 @@ describe('generated scripts', () => {
         stepped: ({ life }: { readonly life: number }) => (life > 1 ? 'it was' : undefined),
       },
     ];
-    const { failed, counterexample } = fc.check(
+    const counterexample = await shrunkFailure(
       fc.property(script({ lastsMs: 60_000 }), (drawn) => {
         check({ script: drawn, checkers: never, shrink: false });
       }),
-      { seed: 5 },
+      5,
     );
-    expect(failed).toBe(true);
-    expect(counterexample?.[0]).toMatchObject({
+    expect(counterexample).toMatchObject({
       nodes: 1,
       events: { actions: [{ atMs: 0, args: expect.arrayContaining([0]) }], net: [] },
     });
@@ -108,36 +120,32 @@ describe('the workload of scripts', () => {
     return names.size;
   }
 
-  it('makes at least two nodes allocate in most runs with more than one node', () => {
+  it('makes at least two nodes allocate in most runs with more than one node', async () => {
     const several = script({ nodes: 3, lastsMs }).filter(({ nodes }) => nodes > 1);
-    const drawn = fc.sample(several, { numRuns: 10, seed: 1 });
+    const drawn = await fc.sample(several, { numRuns: 10, seed: 1 });
     expect(drawn.filter((each) => allocatingNodes(each) > 1).length).toBeGreaterThan(5);
   });
 
-  it('runs beside chosen faults, and shrinks to one container on each of two nodes', () => {
-    const { counterexample } = fc.check(
+  it('runs beside chosen faults, and shrinks to one container on each of two nodes', async () => {
+    const counterexample = await shrunkFailure(
       fc.property(
         script({ nodes: 2, actions: 12, lastsMs, faultEvents }),
         (drawn) => allocatingNodes(drawn, faultEvents) < 2,
       ),
-      { seed: 1 },
+      1,
     );
     const start = { name: 'add', args: [expect.any(Number), 1] };
-    expect(counterexample?.[0].events).toMatchObject({ actions: [start, start], net: [] });
+    expect(counterexample?.events).toMatchObject({ actions: [start, start], net: [] });
   });
 
-  it('counts towards the limit of actions, and can be turned off', () => {
-    const lists = (workload: boolean) =>
-      fc
-        .sample(script({ actions: 5, faultEvents, workload }), { seed: 1 })
-        .map(({ events }) => events.actions ?? []);
-    expect(Math.max(...lists(true).map(({ length }) => length))).toBe(5);
-    expect(
-      new Set(
-        lists(false)
-          .flat()
-          .map(({ name }) => name),
-      ),
-    ).toEqual(new Set(['partition']));
+  it('counts towards the limit of actions, and can be turned off', async () => {
+    const lists = async (workload: boolean) =>
+      (await fc.sample(script({ actions: 5, faultEvents, workload }), { seed: 1 })).map(
+        ({ events }) => events.actions ?? [],
+      );
+    expect(Math.max(...(await lists(true)).map(({ length }) => length))).toBe(5);
+    expect(new Set((await lists(false)).flat().map(({ name }) => name))).toEqual(
+      new Set(['partition']),
+    );
   });
 });

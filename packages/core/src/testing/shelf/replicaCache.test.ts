@@ -1,5 +1,5 @@
 // Compares simulated replicas that share their storage with independent ones.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { fakeSigner, fakeVerify } from '../../crypto/index.ts';
 import { UnsharedContent } from '../../replica/content.ts';
@@ -43,8 +43,8 @@ function makeShared(shelf: Shelf): readonly SharedReplica[] {
   return names.map((name) => new SharedReplica(shelf, fakeSigner(name), 'store', check));
 }
 
-it('a simulated replica that shares storage has the same contents as an independent one', () => {
-  fc.assert(
+it('a simulated replica that shares storage has the same contents as an independent one', async () => {
+  await fc.assert(
     fc.property(fc.array(event, { maxLength: 60 }), (events) => {
       const shared = makeShared(new Shelf(() => UnsharedContent.empty(freshLedger())));
       const alone = names.map((name) => makePlain(name));

@@ -1,15 +1,15 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Clock } from './clock.ts';
 
 describe('Clock', () => {
-  it('never goes back, and converts a future local time to world time', () => {
+  it('never goes back, and converts a future local time to world time', async () => {
     const change = fc.record({
       wait: fc.nat(1_000),
       rate: fc.integer({ min: 0, max: 4 }),
       ahead: fc.nat(50),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(change), (changes) => {
         const clock = new Clock();
         let nowMs = 0;

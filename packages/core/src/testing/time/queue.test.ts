@@ -1,10 +1,10 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { EventQueue } from './queue.ts';
 
 describe('EventQueue', () => {
-  it('returns events by time, and those with equal times in order of insertion', () => {
-    fc.assert(
+  it('returns events by time, and those with equal times in order of insertion', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(20)), (times) => {
         const queue = new EventQueue<readonly [number, number]>();
         for (const [order, atMs] of times.entries()) queue.push(atMs, [atMs, order]);

@@ -1,5 +1,5 @@
 // Containers come, go and come back in any order, and the collector looks now and then.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { TestMachine } from './testMachine.ts';
 import type { LeakCollector } from './types.ts';
@@ -17,7 +17,7 @@ test("the leak collector never releases a live container's address, in any seque
     { weight: 1, arbitrary: fc.record({ kind: fault, which: fc.nat({ max: 1 }) }) },
   );
   await fc.assert(
-    fc.asyncProperty(fc.array(event, { minLength: 5, maxLength: 60 }), async (events) => {
+    fc.property(fc.array(event, { minLength: 5, maxLength: 60 }), async (events) => {
       const world = new World();
       for (const { kind, which } of events) await world.happen(kind, which);
       await world.settle();

@@ -24,6 +24,6 @@ export const dns: CommandSpec = {
     process.execve?.('/usr/bin/env', ['env', 'dnsmasq', ...dnsmasqArguments(config.run)], {
       PATH: searchPath,
     });
-    return refuse('install', 'This Node cannot execute dnsmasq. Install Node 22.18 or later.');
+    return refuse('install', 'This Node cannot execute dnsmasq. Install Node 26.');
   },
 };

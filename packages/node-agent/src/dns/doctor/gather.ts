@@ -1,5 +1,4 @@
 /** Resolves the names of running containers as the containers themselves would, and reads the host settings that break names. */
-/// <reference lib="es2024.collection" />
 import { setTimeout as sleep } from 'node:timers/promises';
 import { dnsHostsPath } from '@hedgerow/core/internal/claims';
 import { callAgent } from '../../api/index.ts';

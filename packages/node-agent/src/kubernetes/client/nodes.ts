@@ -188,7 +188,7 @@ export async function readNodes(client: KubernetesClient): Promise<Result<Nodes>
 
 async function listNodes(client: KubernetesClient): Promise<Result<NodeCache>> {
   const nodes = new Map<string, NodeFacts>();
-  for (let next = ''; ; ) {
+  for (let next = ''; ;) {
     const path = `/api/v1/nodes?limit=${pageSize}&continue=${encodeURIComponent(next)}`;
     const page = await client.request<NodeList>('GET', path);
     if (!page.ok) return page;

@@ -1,6 +1,6 @@
 // Runs the rules of the founding through random interleavings, in which each answer of a poll is a step of its own.
 import { ok, type Result, refuse } from '@hedgerow/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { chooseFoundOrJoin, isFoundingComplete, unanimousMembers } from './decide.ts';
 import type { Answer } from './messages.ts';
@@ -44,10 +44,10 @@ const faults = fc.oneof(
 const schedules = fc.array(fc.tuple(fc.nat(11), faults, fc.nat(11)), { minLength: 60 });
 
 /** Runs random steps, and then fair ones without faults. Passes each replica's cluster to `check`. */
-function explore(
+async function explore(
   volumes: readonly Pick<Replica, 'entry' | 'network'>[],
   check: (networks: readonly (string | undefined)[]) => void,
-): void {
+): Promise<void> {
   const property = fc.property(schedules, (schedule) => {
     const all = volumes.map((each, at): Replica => ({ ...each, start: `${at}`, poll: new Map() }));
     const resolve = (from: Replica) => (entry: string) =>
@@ -65,7 +65,7 @@ function explore(
     for (let round = 0; round < 20; round++) for (const each of all) advance(each, resolve(each));
     check(all.map(({ network }) => network));
   });
-  fc.assert(property, { numRuns: 2000 });
+  await fc.assert(property, { numRuns: 2000 });
 }
 
 const empty = entries.map((entry) => ({ entry }));
@@ -76,18 +76,20 @@ function serving(networks: readonly (string | undefined)[]): number {
   ).length;
 }
 
-it('replicas found exactly one serving cluster despite crashes, silence and stale DNS records', () => {
-  explore(empty, (networks) => expect(serving(networks)).toBe(1));
+it('replicas found exactly one serving cluster despite crashes, silence and stale DNS records', async () => {
+  await explore(empty, (networks) => expect(serving(networks)).toBe(1));
 });
 
-it('replicas found no new cluster while one listed replica has kept its volume', () => {
-  explore([...empty.slice(0, 2), { entry: 'c:1', network: 'old' }], (networks) =>
+it('replicas found no new cluster while one listed replica has kept its volume', async () => {
+  await explore([...empty.slice(0, 2), { entry: 'c:1', network: 'old' }], (networks) =>
     expect(networks).toEqual(['old', 'old', 'old']),
   );
 });
 
-it('at most one cluster serves if two processes run as the first entry of the replica list', () => {
-  explore([{ entry: 'a:1' }, ...empty], (networks) => expect(serving(networks)).toBeLessThan(2));
+it('at most one cluster serves if two processes run as the first entry of the replica list', async () => {
+  await explore([{ entry: 'a:1' }, ...empty], (networks) =>
+    expect(serving(networks)).toBeLessThan(2),
+  );
 });
 
 it.each([

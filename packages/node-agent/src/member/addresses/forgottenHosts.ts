@@ -1,5 +1,4 @@
 /** Builds the warning `forgotten-host`: a host that is no longer a member is connected, and its containers have addresses. */
-/// <reference lib="es2024.collection" />
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import { shortContainerId } from '../../support/holderNames.ts';
 import { hostText } from '../../support/outage.ts';

@@ -1,5 +1,4 @@
 /** Loads and stores this node's replicated set. The encoded entries, most of its size, stay on disk until needed. */
-/// <reference lib="es2024.arraybuffer" />
 import { must, ok, type Result } from '@hedgerow/core';
 import { readCheckpoint } from '@hedgerow/core/internal/checkpoint';
 import type { NetworkId } from '@hedgerow/core/internal/crypto';

@@ -1,6 +1,5 @@
 // SQLite does not notice a flipped bit in a row, so every row carries a checksum. Registers have their own, in registerRow.ts.
 // The others use the SQL function `row_sum`, a CRC-32 over the type, length and content of each column.
-/// <reference lib="es2024.arraybuffer" />
 import type { DatabaseSync, SQLOutputValue } from 'node:sqlite';
 import { crc32 } from 'node:zlib';
 

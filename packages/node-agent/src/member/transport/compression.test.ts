@@ -1,7 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { deflateRawSync } from 'node:zlib';
 import { encodeEntry } from '@hedgerow/core/internal/entries';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { buildDictionary, Compressor } from './compression.ts';
 import { directProtocol, gossipTopic } from './protocols.ts';
@@ -11,12 +11,12 @@ const squeezer = new Compressor(network);
 const most = 1 << 20;
 
 describe('message compression', () => {
-  it('is lossless, and adds at most one byte', () => {
+  it('is lossless, and adds at most one byte', async () => {
     const bytes = fc.oneof(
       fc.uint8Array({ maxLength: 2000 }),
       fc.array(fc.constantFrom(1, 2), { maxLength: 4000 }).map((each) => Uint8Array.from(each)),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(bytes, (message) => {
         const frame = squeezer.compress(message);
         expect(frame.length).toBeLessThanOrEqual(message.length + 1);

@@ -1,5 +1,4 @@
 /** Finds addresses that two containers had before the import. Hedgerow cannot repair these, so it reports them. */
-/// <reference lib="es2024.collection" />
 
 import { prefixOf, sizeNumber } from '@hedgerow/core/address';
 import { callAgent } from '../../api/index.ts';

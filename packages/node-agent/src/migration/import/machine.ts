@@ -2,7 +2,6 @@
  * The containers of this machine, and which of them a lease may belong to. DPDK applications and VMs use addresses that no kernel
  * interface shows, so a lease counts for as long as its sandbox may exist.
  */
-/// <reference lib="es2024.collection" />
 
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Allocator } from '../../containers/allocator/index.ts';

@@ -2,7 +2,6 @@
  * What libcni remembers of each ADD on this machine: one file `NETWORK-CONTAINER-INTERFACE` for each attachment. Not every runtime
  * keeps this cache, so a missing entry never proves that a container has ended.
  */
-/// <reference lib="es2024.collection" />
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { formatAddress } from '@hedgerow/core/address';

@@ -6,7 +6,6 @@
  * 3. Wait for ADDs that are under way, then adopt or hold every address in use.
  * 4. Report this node as imported, unless another network still allocates in the range. Only this step shrinks the fence.
  */
-/// <reference lib="es2024.collection" />
 
 import { statSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';

@@ -1,6 +1,6 @@
 import { must } from '@hedgerow/core';
 import { covers, prefixOf } from '@hedgerow/core/address';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { checkGenesisLimits, divideSpace } from './divide.ts';
 import { exportFormat, type NodeExport } from './nodeExport.ts';
@@ -24,13 +24,13 @@ function exportOf(member: string, more: Partial<NodeExport> = {}): NodeExport {
   };
 }
 
-it('the upgrade from 0.1.0 gives each block to the node that uses it, or else to the one that has it in hold-down', () => {
+it('the upgrade from 0.1.0 gives each block to the node that uses it, or else to the one that has it in hold-down', async () => {
   const users = fc.array(fc.integer({ min: -3, max: 2 }), { minLength: 16, maxLength: 16 });
   const stale = fc.array(fc.subarray([...blocks, '10.0.0.0/25', '10.0.0.192/26']), {
     minLength: 3,
     maxLength: 3,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(users, users, stale, (user, holder, reserves) => {
       const exports = reserves.map((reserve, at) =>
         exportOf(`${at}`, {

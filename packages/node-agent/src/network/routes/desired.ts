@@ -4,7 +4,6 @@
  *
  * Adjacent prefixes of one owner are merged, so that the kernel holds as few routes as possible.
  */
-/// <reference lib="es2024.collection" />
 
 import { isIP } from 'node:net';
 import {

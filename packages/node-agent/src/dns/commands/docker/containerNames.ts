@@ -1,5 +1,4 @@
 /** Lists the names and projects of Docker's containers. A container that Docker cannot inspect never holds up the others. */
-/// <reference lib="es2024.collection" />
 import { setTimeout as sleep } from 'node:timers/promises';
 import { dnsDomain } from '@hedgerow/core/internal/claims';
 import {

@@ -5,7 +5,6 @@
  * client has a link for `db`, Docker looks only for the link's target, and then goes on to the client's other networks
  * (`Sandbox.resolveName` in moby's libnetwork).
  */
-/// <reference lib="es2024.collection" />
 import { dnsDomain } from '@hedgerow/core/internal/claims';
 import type { DockerContainer } from '../../../containers/rundir/dockerNames.ts';
 import { noProject } from '../../names.ts';

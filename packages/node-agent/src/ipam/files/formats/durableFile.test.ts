@@ -1,6 +1,6 @@
 import { must } from '@hedgerow/core';
 import { maxNames, maxValueBytes } from '@hedgerow/core/internal/nameLog';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { maxAddressListBytes } from '../../../support/inputFile.ts';
 import { decodeNameCell, encodeNameCell } from './cells.ts';
@@ -17,9 +17,9 @@ const values = fc
 
 test.each(['json', 'csv'] as const)(
   'every name and value survives %s, in a printable file',
-  (format) =>
-    fc.assert(
-      fc.asyncProperty(fc.array(fc.tuple(names, values)), async (all) => {
+  async (format) =>
+    await fc.assert(
+      fc.property(fc.array(fc.tuple(names, values)), async (all) => {
         const rows = all.map(([name, value]) => ({
           name,
           address: '10.8.0.2',

@@ -1,5 +1,5 @@
 import { must } from '@hedgerow/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { createKey, keyFromSeed, signerOf } from '../keys/index.ts';
 import { invite, tokenText, tokenWarnings } from './issue.ts';
@@ -94,11 +94,11 @@ describe('a token', () => {
     }
   });
 
-  test('never decodes to a different token when a character was changed', () => {
+  test('never decodes to a different token when a character was changed', async () => {
     const text = encodeToken(token);
     const position = fc.integer({ min: 0, max: text.length - 1 });
     const character = fc.constantFrom(...'ABCxyz019-_ ');
-    fc.assert(
+    await fc.assert(
       fc.property(position, character, (at, replacement) => {
         const changed = text.slice(0, at) + replacement + text.slice(at + 1);
         const read = decodeToken(changed);
