@@ -34,7 +34,7 @@ export async function testMutant(
 function runVitest(folder: string, name: string): JsonTestResults {
   const outputFile = join(folder, 'report.json');
   const test = {
-    testNamePattern: name.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'),
+    testNamePattern: RegExp.escape(name),
     testTimeout: timeoutMs,
     // A thread ends with its process, even if the mutant loops forever.
     pool: 'threads',

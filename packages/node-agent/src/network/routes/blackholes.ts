@@ -89,9 +89,9 @@ export async function planBlackholes(
       for (const prefix of inPool) wanted.add(routeLine(prefix, forcedTable));
       if (inPool.length > 0) wanted.add(ruleLine(pool, forcedTable));
     }
-    const added = [...wanted].filter((line) => !present.has(line));
+    const added = [...wanted.difference(present)];
     // Delete in reverse order. Without the main table's rule, the blackholes' rule would cut off running containers.
-    const stale = [...present].filter((line) => !wanted.has(line)).reverse();
+    const stale = [...present.difference(wanted)].reverse();
     const deleted = stale.map((line) => line.replace(' add ', ' delete '));
     repairs.push(...batchRepair(kernel, `ip -${family}`, [...added, ...deleted]));
   }
