@@ -235,3 +235,26 @@ it('unlisted peers join through the list, never found, and keep a listed peer th
   await reopened.close();
   expect(await tryOpen('x', ofX)).toMatchObject(refused('left'));
 });
+
+it('empty listed peers found no cluster if an unlisted peer reaches only one of them', async () => {
+  const replicas = [`127.0.0.1:${await freePort()}`, `127.0.0.1:${await freePort()}`];
+  const shared = { pools, replicas, secret: 's'.repeat(32), listen: undefined };
+  const ofX = { ...shared, listen: at(await freePort()) };
+  const peers = await Promise.all([open('a', shared), open('b', shared), open('x', ofX)]);
+  for (const peer of peers) await peer.close();
+  await open('x', { ...ofX, replicas: replicas.slice(0, 1) });
+
+  const controller = new AbortController();
+  const waiting = new Set<string>();
+  const starts = ['new-a', 'new-b'].map((name) => {
+    const record = (_: object, line: string) => {
+      if (line.includes('A peer that `replicas` lacks has a cluster')) waiting.add(name);
+    };
+    const log = { debug: record, info: record, warn: record, error: record };
+    return tryOpen(name, { ...shared, log, signal: controller.signal });
+  });
+  const bothWait = until('both wait for the unlisted peer', () => waiting.size === 2);
+  await Promise.race([bothWait, ...starts]).finally(() => controller.abort());
+  expect(await Promise.all(starts)).toMatchObject([refused('aborted'), refused('aborted')]);
+  expect(waiting.size).toBe(2);
+});

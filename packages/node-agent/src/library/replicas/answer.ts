@@ -25,7 +25,8 @@ export function pollService(self: LocalReplica): PollService {
     const ownFields = { start, volume: self.member, entries };
     if (running === undefined) {
       if (offer !== undefined) self.offer = { ...self.offer, ...offer };
-      return { ...ownFields, isEmpty: hasNeverHeldMember(options.stateDir) };
+      const hasOffer = self.offer !== undefined;
+      return { ...ownFields, isEmpty: hasNeverHeldMember(options.stateDir), hasOffer };
     }
     const { agent } = running;
     if (isLeavingOrRemoved(agent)) return { ...ownFields, isEmpty: false };

@@ -139,3 +139,10 @@ it.each([
 ])('empty listed peers found no cluster with %j', (facts, type) => {
   expect(chooseFoundOrJoin(pollWith(undefined), 'a:1', facts).type).toBe(type);
 });
+
+it.each(entries)('empty listed peers found no cluster if only %s has an offer', (offered) => {
+  const poll = new Map(
+    entries.map((start) => [start, ok({ ...answerOf({ start }), hasOffer: start === offered })]),
+  );
+  expect(chooseFoundOrJoin(poll, 'a:1').type).toBe('wait');
+});

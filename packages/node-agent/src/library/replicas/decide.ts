@@ -46,8 +46,9 @@ export function chooseFoundOrJoin(
   if (clusters[0]?.obstacle) return wait(clusters[0].obstacle);
   if (offer?.invitation !== undefined)
     return { type: 'join', invitation: offer.invitation, isFounding: false };
-  if (offer !== undefined)
-    return wait(`A peer that \`replicas\` lacks has a cluster. ${offer.obstacle ?? ''}`.trim());
+  // The unlisted peer may reach only some hosts, as while its ARP cache has the addresses of replaced ones.
+  if (offer !== undefined || [...poll.values()].some((each) => each.ok && each.value.hasOffer))
+    return wait(`A peer that \`replicas\` lacks has a cluster. ${offer?.obstacle ?? ''}`.trim());
   const answers = unanimousAnswers(poll);
   if (!answers.ok) return wait(answers.error.message);
   if (!answers.value.every(({ isEmpty }) => isEmpty))

@@ -25,6 +25,8 @@ export interface Answer {
   readonly entries: readonly string[];
   /** True if the state directory has never held a member. */
   readonly isEmpty: boolean;
+  /** True if an unlisted peer that has a cluster has polled this empty one. Releases up to 0.7.0 omit it. */
+  readonly hasOffer?: boolean | undefined;
   /** Present while an agent runs that is neither leaving nor removed. */
   readonly cluster?: ClusterAnswer | undefined;
 }
@@ -58,6 +60,7 @@ export const answerShape: z.ZodType<Answer> = z.object({
   volume: z.string(),
   entries: z.array(z.string()),
   isEmpty: z.boolean(),
+  hasOffer: z.boolean().optional(),
   cluster: z
     .object({
       network: z.string(),
