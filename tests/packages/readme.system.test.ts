@@ -73,6 +73,11 @@ describe.skipIf(requires(needs))("the README's quick start", { timeout }, () => 
     }
   });
 
+  it('leaves doctor nothing to report or skip, although the hosts lack a library that Node needs', async () => {
+    const report = await until('doctor finds no problem', () => hosts[2].sh('hedgerow doctor'));
+    expect(report).not.toContain('no packets were sent');
+  });
+
   it('then connects Docker containers by name', async () => {
     const [alder, birch] = hosts;
     await alder.sh(readme.after('On one host with Docker:'));

@@ -25,10 +25,13 @@ export interface ProbeNamespace extends ProbeOrigin {
   close(): void;
 }
 
+/** Probes also run this Node, which may need the libraries that the launcher has named. */
+const env = { PATH: searchPath, LD_LIBRARY_PATH: process.env['LD_LIBRARY_PATH'] };
+
 /** The host's own network namespace. */
 export const hostNamespace: ProbeOrigin = {
   async exec([program = '', ...args], input = '') {
-    const options = { env: { PATH: searchPath }, timeout: 30_000, input };
+    const options = { env, timeout: 30_000, input };
     const { error, stdout, stderr } = await runProgram(program, args, options);
     return error === null ? ok(stdout) : refuse('failed', stderr.trim() || error.message.trim());
   },
@@ -48,7 +51,7 @@ export async function openNamespace(): Promise<ProbeNamespace> {
   const server = createServer().listen(probeSocket(id));
   await once(server, 'listening');
   const holder = spawn('unshare', ['--net', process.execPath, '-e', namespaceHolderScript], {
-    env: { PATH: searchPath },
+    env,
     stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
   });
   const request = createRequestSender(holder);
