@@ -187,7 +187,7 @@ describe('on a Node that is too old', () => {
 
   it('importing the agent says which Node it needs', async () => {
     const { code, stderr } = await tryAsUser(folder, importing('@hedgerow/node-agent'), variables);
-    expect(stderr).toContain(`Error: @hedgerow/node-agent ${message}`);
+    expect(stderr).toContain(`Error: Hedgerow ${message}`);
     expect(code).toBe(1);
   });
 

@@ -2,4 +2,4 @@
 import { nodeVersionProblem } from './support/nodeVersion.ts';
 
 const problem = nodeVersionProblem(process.versions.node);
-if (problem !== undefined) throw new Error(`@hedgerow/node-agent ${problem}`);
+if (problem !== undefined) throw new Error(`Hedgerow ${problem}`);
