@@ -85,7 +85,7 @@ export interface IpamOptions
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Why a call of `openIpam` or `Ipam` failed. docs/how-to/library.md says what to do about each code. */
+/** Why a call of `openIpam` or `Ipam` failed. docs/reference/library.md says what to do about each code. */
 export type IpamErrorCode =
   | 'bad-option'
   | 'bad-name'

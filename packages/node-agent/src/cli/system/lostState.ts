@@ -8,7 +8,7 @@ export function hasLostState(host: Host): boolean {
   return !host.node.hasState() && ownPaths(host).length > 0;
 }
 
-/** Says how such a host becomes a member again. Both ways keep its networks and containers. */
+/** Says how such a host becomes a member again. Both ways keep its networks, but `init` refuses until its containers stop. */
 export const lostStateText: string =
   `This host was a member of a cluster, but its state is missing from ${defaultStateDir}. ` +
   'To join again, run "hedgerow up TOKEN" with the token that "up" prints on another host. ' +
