@@ -161,7 +161,7 @@ describe.skipIf(blocked)('an agent with the privileges that it ships with', () =
   test('creates, adds and grows no pool over the address of a container on any host', async () => {
     const [a, b] = await hosts(['unit', 'pod'], pool, 'small=10.94.0.0/24');
     await until('they are connected', async () => (await a.agent.status()).peers[0]?.connected);
-    await b.container('old', '10.94.1.5', '10.95.0.5', '10.96.0.5', 'fd00:95::5');
+    await b.container('old', '10.94.1.5', '10.95.0.5', '10.96.0.5', '10.97.1.5', 'fd00:95::5');
     const run = (line: string) => a.node.cli('pool', ...line.split(' '), '--yes');
     const refusal = (text: string) => ({ code: 1, stderr: expect.stringContaining(text) });
 
@@ -175,6 +175,8 @@ describe.skipIf(blocked)('an agent with the privileges that it ships with', () =
     expect(await run('grow small 10.94.0.0/23')).toMatchObject(refusal('pool disable small'));
     await a.node.json('pool', 'disable', 'small');
     expect(await run('grow small 10.94.0.0/23')).toMatchObject({ code: 0 });
+    expect(await run('add names=10.97.0.0/24,durable=only')).toMatchObject({ code: 0 });
+    expect(await run('grow names 10.97.0.0/23')).toMatchObject({ code: 0 });
 
     const init = (name: string, words: string) => {
       const directories = `--state ${b.host.scratch}/${name} --run ${b.host.scratch}/run-${name}`;

@@ -9,6 +9,7 @@ import { specifiesBlockLength } from '@hedgerow/core/internal/pool';
 import type { Agent } from '../contract/agent.ts';
 import type { PoolDefinition } from '../contract/ipam.ts';
 import type { AdditionPlan, PoolPlan, PoolReport } from '../contract/pools.ts';
+import { checkAddedUnused } from '../member/addresses/openedAddresses.ts';
 import { signerOf } from '../member/identity/keys/index.ts';
 import { changeUntilHeld } from './changeUntilHeld.ts';
 import { refuseAborted } from './errors.ts';
@@ -72,11 +73,11 @@ export async function checkSetPool(
   const pool = parsed.value;
   const current = agent.pools().find(({ name }) => name === pool.name);
   if (current === undefined)
-    return checkAddition(agent.planAddition(kind.complete(spec), signer.member));
+    return checkAddition(agent, agent.planAddition(kind.complete(spec), signer.member));
   const definitionCheck = checkDefinitionFits(current, pool, spec);
   if (!definitionCheck.ok) return definitionCheck;
   if (!hasHadPrefix(current, pool))
-    return checkAddition(agent.planGrowth(pool.name, pool.prefix, signer.member));
+    return checkAddition(agent, agent.planGrowth(pool.name, pool.prefix, signer.member));
   const plan = planProperties(context.value, pool.name, spec);
   const mayBeReleased = !plan.ok && plan.error.code === 'taken';
   return mayBeReleased ? planWithCurrentNames(context.value, pool.name, spec) : plan;
@@ -96,8 +97,9 @@ function beginCall(
 }
 
 /** Passes the two codes that `addOrGrowPool` does not treat as refusals. */
-function checkAddition(plan: Result<AdditionPlan>): Result<unknown> {
-  return !plan.ok && ['same', 'version-unknown'].includes(plan.error.code) ? ok(undefined) : plan;
+async function checkAddition(agent: Agent, plan: Result<AdditionPlan>): Promise<Result<unknown>> {
+  if (plan.ok) return plan.value.isAsked ? plan : checkAddedUnused(agent, plan.value);
+  return ['same', 'version-unknown'].includes(plan.error.code) ? ok(undefined) : plan;
 }
 
 /** Refuses a definition that the existing pool can never have. */
@@ -221,6 +223,9 @@ async function addOrGrowPool(
       const { addition, isAsked } = next.value;
       // A request names the prefix that it widens, so it lapses if another one is served first.
       if (!isAsked && (requested === undefined || requested.grows !== addition.grows)) {
+        const unused = await checkAddedUnused(agent, next.value);
+        if (!unused.ok) return unused;
+        if (signal.aborted) break;
         requested = addition;
         const request = encodeEntry(signAddition(signer, addition));
         const published = agent.publishMembership([request]);

@@ -8,7 +8,7 @@ import { addedPrefixes } from '@hedgerow/core/internal/entries';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { callAgent } from '../../api/index.ts';
 import type { GrowthPlan } from '../../contract/pools.ts';
-import { isAllocatable } from '../../member/machine/poolAddresses.ts';
+import { isAllocatable, poolAfterAddition } from '../../member/machine/poolAddresses.ts';
 import { formatList, nameOrId } from '../../support/text.ts';
 import { scanAddresses } from '../leaks/index.ts';
 import { type LiveAddress, liveAddressesText } from './earlierCluster.ts';
@@ -50,20 +50,16 @@ export async function checkAddedPoolUnused(run: string, pool: Pool): Promise<Res
  * Checks the addresses that a pool is about to gain against all hosts. A disabled pool passes, because an address can be
  * excluded only once the pool contains it. Codes: also those of the agent.
  */
-export async function checkGrowthUnused(
-  run: string,
-  { addition, after }: GrowthPlan,
-): Promise<Result<Warnings>> {
-  const { name, durable, disabled, gateway, range } = after;
-  if (durable || disabled) return ok([]);
-  const search = await askHosts(run, addedPrefixes(addition).map(formatPrefix));
+export async function checkGrowthUnused(run: string, plan: GrowthPlan): Promise<Result<Warnings>> {
+  const grown = poolAfterAddition(plan);
+  if (grown.durable || grown.disabled) return ok([]);
+  const search = await askHosts(run, addedPrefixes(plan.addition).map(formatPrefix));
   if (!search.ok) return search;
-  const grown = { ...addition.pool, ...(gateway && { gateway }), ...(range && { range }) };
   return judge(
     search.value,
     [grown],
     () =>
-      `Stop these containers, or run "hedgerow pool disable ${name}", grow the pool, exclude their addresses, and enable it again.`,
+      `Stop these containers, or run "hedgerow pool disable ${grown.name}", grow the pool, exclude their addresses, and enable it again.`,
   );
 }
 

@@ -1,13 +1,22 @@
-/** Refuses a change of a pool that would let it allocate an address which a container of another allocator has. */
+/** Refuses a new, wider or changed pool that would allocate an address which a container of another allocator has. */
 import { must, ok, type Result, refuse } from '@hedgerow/core';
-import { contains, type Prefix, parseAddress, prefixOf } from '@hedgerow/core/address';
+import {
+  contains,
+  formatPrefix,
+  type Prefix,
+  parseAddress,
+  prefixOf,
+} from '@hedgerow/core/address';
 import { bookPool, withheldSpans } from '@hedgerow/core/internal/book';
+import { addedPrefixes } from '@hedgerow/core/internal/entries';
 import { subtractPrefixes } from '@hedgerow/core/internal/fence';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { prefixesOf } from '@hedgerow/core/internal/spans';
-import type { PoolPlan } from '../../contract/pools.ts';
+import type { Agent } from '../../contract/agent.ts';
+import type { LiveAddressReport } from '../../contract/clusterView.ts';
+import type { AdditionPlan, GrowthPlan, PoolPlan } from '../../contract/pools.ts';
 import { formatList, nameOrId } from '../../support/text.ts';
-import { isAllocatable } from '../machine/poolAddresses.ts';
+import { isAllocatable, poolAfterAddition } from '../machine/poolAddresses.ts';
 import { isInMigration } from '../status/unavailable.ts';
 import type { QueryParts } from './addressQueries.ts';
 import { findLiveAddresses } from './liveAddresses.ts';
@@ -35,12 +44,42 @@ export async function checkOpenedUnused(
   });
   const [first] = used;
   if (first === undefined) return ok(undefined);
+  const exclude = `first exclude their addresses, as with exclude+=${first.address}, and keep them excluded`;
+  return refuseUsed(after, used, exclude);
+}
+
+/** Asks the hosts that the agent reaches about the addresses that a new or wider pool gains. Code: `live-addresses`. */
+export async function checkAddedUnused(
+  agent: Agent,
+  plan: AdditionPlan | GrowthPlan,
+): Promise<Result<void>> {
+  const pool = poolAfterAddition(plan);
+  if (pool.durable || pool.disabled) return ok(undefined);
+  const report = await agent.findLiveAddresses(addedPrefixes(plan.addition).map(formatPrefix));
+  if (!report.ok) return report;
+  const used = report.value.addresses.filter(({ address }) =>
+    isAllocatable(pool, must(parseAddress(address))),
+  );
+  const [first] = used;
+  if (first === undefined) return ok(undefined);
+  const alternative =
+    'after' in plan
+      ? 'add another pool instead'
+      : `exclude their addresses, as with exclude=${first.address}`;
+  return refuseUsed(pool, used, alternative);
+}
+
+function refuseUsed(
+  pool: Pool,
+  used: LiveAddressReport['addresses'],
+  alternative: string,
+): Result<never> {
   const texts = used.map(
     ({ address, namespace, node }) => `${address} (${namespace} on ${nameOrId(node)})`,
   );
   return refuse(
     'live-addresses',
-    `Containers already have addresses that pool ${after.name} (${after.prefix}) would allocate again: ${formatList(texts, maxListed)}. Stop these containers, or first exclude their addresses, as with exclude+=${first.address}, and keep them excluded. Nothing was changed.`,
+    `Containers already have addresses that pool ${pool.name} (${pool.prefix}) would allocate again: ${formatList(texts, maxListed)}. Stop these containers, or ${alternative}. Nothing was changed.`,
   );
 }
 
