@@ -143,4 +143,14 @@ export const ranges: readonly Regression[] = [
     ),
     situation: 'replacementDestroyed',
   },
+  {
+    ...mutant(
+      'returnAfterReplacementReported',
+      'S1 counts the hold-down of a range that a replacement has opened, and then returns (seed 2300011)',
+      'testing/checkers/reclaimedBlocks.ts',
+      'program?.replaces?.former === reclaimed.member',
+      'false',
+    ),
+    test: ['testing/checkers/exemptions.test.ts', 'only if it replaces the former owner'],
+  },
 ];

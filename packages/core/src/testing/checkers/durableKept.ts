@@ -24,6 +24,8 @@ interface DurableAllocation extends DurableBinding {
   to?: string | undefined;
   /** The name, once a register has stored it. */
   name?: string | undefined;
+  /** True if the node's disk had been restored before the caller received the address. */
+  readonly followsRestore: boolean;
 }
 
 const allocationsByWorld = new WeakMap<World, Map<number, DurableAllocation>>();
@@ -53,7 +55,7 @@ export function noteAnswer(node: Machine, binding: DurableBinding, confirm: () =
   if (other?.node.member === node.member && isSameBinding(other, binding)) return;
   if (isRemoved(node) || !confirm()) return;
   const name = findBinding(cluster.registers.of(node.member)[0]?.holdings ?? [], binding)?.name;
-  const allocation = { ...binding, node, name };
+  const allocation = { ...binding, node, name, followsRestore: wasRestored(node) };
   const nodesUsingAddress = cluster.nodes.filter(
     (each) =>
       !isRemoved(each) &&
@@ -107,14 +109,21 @@ function limitOfReuse({ block }: DurableAllocation, user: Machine): Limit | unde
   const { cluster } = user;
   if (cluster.nodesOf(user.member).length > 1) return 'a cloned node';
   if (isRemoved(user)) return 'a forgotten node';
-  const wasRestored = [...cluster.wentBack.values()].some(({ store }) =>
-    store.startsWith(`${user.member}/`),
-  );
   // Excuse the duplicate if the allocating node was rolled back and its disk lists the block as an offline block. That
   // disk may be from before the durable allocation, or from before the block passed to the node with the binding.
   const isRestoredOfflineBlock =
-    wasRestored && user.disk.offline?.blocks.some(({ prefix }) => prefix === block);
+    wasRestored(user) && user.disk.offline?.blocks.some(({ prefix }) => prefix === block);
   return isRestoredOfflineBlock ? 'offline blocks of a restored disk' : undefined;
+}
+
+function wasRestored({ cluster, member }: Machine): boolean {
+  return [...cluster.wentBack.values()].some(({ store }) => store.startsWith(`${member}/`));
+}
+
+/** True if the holder's disk was restored after the allocation, and no member remains that could remember it. */
+function isUndone({ node, followsRestore }: DurableAllocation): boolean {
+  const isAlone = node.cluster.nodes.every((each) => each === node || isRemoved(each));
+  return isAlone && wasRestored(node) && !followsRestore;
 }
 
 type BindingLocation = Omit<Holding, 'record' | 'use'> & { readonly to?: string };
@@ -205,10 +214,15 @@ export function durableKept(): Checker {
         return `the register of ${name} binds a name or an address twice`;
       const problem = after.sealed && before && checkSealKeepsBindings(node, before, after);
       if (problem) return problem;
-      for (const allocation of answersOf(cluster).values()) {
+      for (const [address, allocation] of answersOf(cluster)) {
         const lossDescription = trackBinding(allocation, node, after);
         if (lossDescription === undefined) continue;
         const violation = `the register of ${name} lost ${lossDescription} in ${allocation.block}`;
+        if (isUndone(allocation)) {
+          cluster.excuse(invariantId, 'a change that only force-forgotten members knew', violation);
+          answersOf(cluster).delete(address);
+          continue;
+        }
         const limit = limitOfLoss(allocation);
         if (limit === undefined) return violation;
         cluster.excuse(invariantId, limit, violation);

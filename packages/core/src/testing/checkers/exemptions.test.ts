@@ -18,6 +18,7 @@ import {
 import { Cluster } from '../world/index.ts';
 import { noCheckpointFork } from './checkpointsSafe.ts';
 import { convergence } from './convergence.ts';
+import { durableKept, noteAnswer } from './durableKept.ts';
 import { grantedByOwner } from './grantedByOwner.ts';
 import { safeHandover } from './handedOver.ts';
 import { liveOnce } from './liveOnce.ts';
@@ -429,3 +430,52 @@ it('L7 gives a node one tick to finish its start once a force-forget has given i
   const tick = () => checker.stepped?.(survivor, { type: 'tick' });
   expect([tick(), tick()]).toEqual([undefined, expect.stringContaining('does not open')]);
 });
+
+// Seed 2300011 of the main mix.
+it.each([
+  { replaced: 'other', isEarly: false },
+  { replaced: 'one', isEarly: true },
+] as const)(
+  'a peer may return an inherited range during its hold-down only if it replaces the former owner: %o',
+  ({ replaced, isEarly }) => {
+    const staged = stage(2);
+    const { cluster, one, other } = staged;
+    const block = openBlock(other);
+    const withBlock = (use: Holding['use']): Estate => ({
+      ...estateOf(one),
+      holdings: [{ ...block, use }],
+    });
+    const program = { replaces: { former: staged[replaced].member } };
+    const heir = { cluster, member: one.member, name: one.name, program } as never;
+    const taken = new ReclaimedBlocks();
+    taken.stepped(one, { type: 'start' } as never);
+    const sealed = { ...estateOf(other), sealed: true, holdings: [] };
+    taken.onRegisterChange(other, estateOf(other), sealed);
+    taken.onRegisterChange(heir, estateOf(one), withBlock('resting'));
+    taken.onRegisterChange(heir, withBlock('resting'), withBlock('committed'));
+    const violation = taken.onRegisterChange(heir, withBlock('committed'), withBlock('reserve'));
+    expect(violation !== undefined).toBe(isEarly);
+  },
+);
+
+// Seed 2300018 of the main mix.
+it.each([
+  { restore: 'after', isAlone: true, isReported: false },
+  { restore: 'after', isAlone: false, isReported: true },
+  { restore: 'before', isAlone: true, isReported: true },
+  { restore: 'never', isAlone: true, isReported: true },
+])(
+  'S21 excuses a lost durable address only if the last member was restored after its allocation: %o',
+  ({ restore, isAlone, isReported }) => {
+    const { cluster, one, other } = stage(2);
+    const { pool, prefix } = openBlock(one);
+    const restoreDisk = () =>
+      cluster.wentBack.set('register', { store: `${one.member}/1`, was: undefined });
+    if (restore === 'before') restoreDisk();
+    noteAnswer(one, { pool, block: prefix, offset: 5, key: 'printer' } as never, () => true);
+    if (restore === 'after') restoreDisk();
+    if (isAlone) cluster.givenUp.members.add(other.member);
+    const violation = durableKept().register?.(one, estateOf(one), estateOf(one));
+    expect(violation !== undefined).toBe(isReported);
+  },
+);

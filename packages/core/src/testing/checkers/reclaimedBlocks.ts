@@ -151,7 +151,7 @@ export class ReclaimedBlocks {
   }
 
   private checkNewHolding(
-    { cluster, member, name }: Machine,
+    { cluster, member, name, program }: Machine,
     holding: Holding,
   ): string | undefined {
     const { from, to } = cluster.space.range(holding.pool, holding.prefix);
@@ -163,6 +163,11 @@ export class ReclaimedBlocks {
       )
         continue;
       if (holding.use === 'resting') reclaimed.heirs.add(member);
+      // The peer that replaces the former owner runs on the same host, so it may open the block at once.
+      if (holding.use === 'committed' && program?.replaces?.former === reclaimed.member) {
+        this.inHoldDown.delete(reclaimed);
+        continue;
+      }
       // A hold-down ends when the block becomes reserve, or opens with durable addresses. A handover also opens it
       // directly, which `handedOver.ts` checks.
       const isInherited = holding.use === 'committed' && holding.durableKeys !== undefined;
