@@ -5,7 +5,7 @@
 import type * as z from 'zod';
 
 const typeDescriptions: Readonly<Record<string, string>> = {
-  string: 'a text',
+  string: 'a string',
   number: 'a number',
   int: 'a whole number',
   boolean: 'true or false',

@@ -29,7 +29,7 @@ const fixedSettings: readonly Setting[] = [
     key: 'subnet',
     field: 'subnet',
     placeholder: 'pool|block',
-    help: 'which prefix containers see as their network',
+    help: "the containers' subnet; block gives each host its own range",
     parse: (text) =>
       /^(pool|block)$/i.test(text) ? ok(text.toLowerCase()) : refuseInvalid(text, 'subnet=pool'),
   },

@@ -26,7 +26,11 @@ type Rejection = Refusal & { readonly status: 400 | 413 | 415 };
 
 // These codes must not change, because older clients match them.
 const rejections = {
-  type: { status: 415, code: 'FST_ERR_CTP_INVALID_MEDIA_TYPE', message: 'Unsupported Media Type' },
+  type: {
+    status: 415,
+    code: 'FST_ERR_CTP_INVALID_MEDIA_TYPE',
+    message: 'The body is not marked as JSON. Add the header "Content-Type: application/json".',
+  },
   size: { status: 413, code: 'FST_ERR_CTP_BODY_TOO_LARGE', message: 'Request body is too large' },
   syntax: { status: 400, code: 'input', message: 'The body is not valid JSON in UTF-8.' },
 } as const;

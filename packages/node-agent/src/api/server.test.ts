@@ -112,7 +112,12 @@ describe('the local API refuses an invalid request', () => {
     ['wrong method', { ...leave, url: '/v1/status' }, 404, /no POST \/v1\/status/],
     ['truncated JSON', { ...leave, headers: json, payload: '{"now":' }, 400, /not valid JSON/],
     ['empty body', { ...leave, headers: json, payload: '' }, 400, /not valid JSON/],
-    ['XML', { ...leave, headers: { 'content-type': 'text/xml' }, payload: 'x' }, 415, /Media/],
+    [
+      'XML',
+      { ...leave, headers: { 'content-type': 'text/xml' }, payload: 'x' },
+      415,
+      /Add the header/,
+    ],
     ['too long', { ...leave, headers: json, payload: '9'.repeat(70_000) }, 413, /too large/],
     [
       'too long, in chunks',
@@ -120,7 +125,7 @@ describe('the local API refuses an invalid request', () => {
       413,
       /too large/,
     ],
-    ['body without a type', { ...leave, payload: '{}' }, 415, /Media/],
+    ['body without a type', { ...leave, payload: '{}' }, 415, /Add the header/],
     [
       '__proto__ key',
       { ...leave, headers: json, payload: '{"__proto__":{}}' },
