@@ -44,8 +44,6 @@ if [ ! -s etc/machine-id ]; then
   mkdir -p usr/lib/systemd/system/sysinit.target.wants
   ln -s ../systemd-journal{d,-flush}.service usr/lib/systemd/system/sysinit.target.wants
   ln -sf multi-user.target usr/lib/systemd/system/default.target
-  # Node needs this library, and a minimal Debian lacks it.
-  rm -f usr/lib/*/libatomic.so*
   # What the scripts of the packages would have done.
   echo docker:x:999: >>etc/group
   echo nobody:x:65534:65534::/:/bin/false >>etc/passwd

@@ -37,6 +37,8 @@ describe.skipIf(requires(needs))("the README's quick start", { timeout }, () => 
         extraPackages: ['dnsmasq-base', 'aardvark-dns'],
       });
       await host.sh('ln -s /usr/bin/busybox /usr/local/bin/ping');
+      // Node needs this library, and a minimal Debian lacks it.
+      await host.sh('rm /usr/lib/*/libatomic.so*');
       return host;
     }
     hosts = await Promise.all([
@@ -48,7 +50,7 @@ describe.skipIf(requires(needs))("the README's quick start", { timeout }, () => 
 
   it('gives three hosts a /24 each, whose containers ping each other through the bridge file', async () => {
     const [alder, birch, cedar] = hosts;
-    const join = readme.after('On the second and the third:');
+    const join = readme.after('its new token on the third:');
     await birch.sh(
       join.replace('TOKEN', tokenIn(await alder.sh(readme.after('On the first host:')))),
     );
