@@ -243,6 +243,17 @@ describe.skipIf(requires(needs))('hosts with a range each', () => {
     await expectUnchanged(alder);
   });
 
+  it("open no former range for the tunnel's previous address", async () => {
+    for (const host of hosts) {
+      await host.kill();
+      await startAgent(host);
+    }
+    await until('the tunnel has an address', () =>
+      alder.type("hedgerow addr ls | grep '10\\.24\\..*tunnel'"),
+    );
+    await expectUnchanged(alder);
+  });
+
   it('leave although their bridges still have gateways', async () => {
     await stopContainers(alder);
     await alder.type('hedgerow leave --yes');

@@ -73,6 +73,18 @@ describe('a container', () => {
     }
   });
 
+  test('does not ask for a range that its host has given up', () => {
+    const pool = { ...smallPool().pool, blockLength: 29, subnet: 'block' } as const;
+    const blocks = ['10.244.0.0/29', '10.244.0.8/29'] as const;
+    const bed = createTestbed({ pools: [{ pool, blocks }], restMs });
+    const former = prefixOf(blocks[0]);
+    expect(run(bed, 'web')).toBe('10.244.0.2');
+    drainBlock(bed.files, bed.place, 'default', former);
+    removeDrained(bed.files, bed.place, 'default', former);
+    const wait = (): boolean => !publishBlock(bed.files, bed.place, 'default', former);
+    expect(start(bed, 'web', { wait })).toBe('10.244.0.10');
+  });
+
   test('gets its previous address even if it had to wait for the first block to open', () => {
     const bed = fourAddresses();
     run(bed, 'other');

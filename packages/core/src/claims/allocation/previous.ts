@@ -52,6 +52,8 @@ export function claimPreviousAddress(
   }
   if (outcome.kind !== 'withdrawn') return refusalOf(outcome);
   if (blockSource(files, place, pool, address) !== 'own') return undefined;
+  // A host keeps every range that it opens, so a mere preference must not reopen one that the host has given up.
+  if (pool.subnet === 'block' && sizeOf(block) > 1n) return undefined;
   // While no block is open, as after a boot, the caller waits for any block. The short wait for this one begins then.
   if (namesIn(files, areaPath(place, pool.name, 'blocks')).length === 0) return undefined;
   const shortage = { resting: 0, leftMs: 0, isPreference: true };
