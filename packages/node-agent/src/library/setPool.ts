@@ -11,6 +11,7 @@ import type { PoolDefinition } from '../contract/ipam.ts';
 import type { AdditionPlan, PoolPlan, PoolReport } from '../contract/pools.ts';
 import { checkAddedUnused } from '../member/addresses/openedAddresses.ts';
 import { signerOf } from '../member/identity/keys/index.ts';
+import { poolAfterAddition } from '../member/machine/poolAddresses.ts';
 import { changeUntilHeld } from './changeUntilHeld.ts';
 import { refuseAborted } from './errors.ts';
 import { becomeOperator } from './invitation.ts';
@@ -223,9 +224,10 @@ async function addOrGrowPool(
       const { addition, isAsked } = next.value;
       // A request names the prefix that it widens, so it lapses if another one is served first.
       if (!isAsked && (requested === undefined || requested.grows !== addition.grows)) {
-        const unused = await checkAddedUnused(agent, next.value);
+        // A `durable=only` pool needs no check, so its request goes out before the call first waits.
+        const { durable } = poolAfterAddition(next.value);
+        const unused = durable ? ok(undefined) : await checkAddedUnused(agent, next.value);
         if (!unused.ok) return unused;
-        if (signal.aborted) break;
         requested = addition;
         const request = encodeEntry(signAddition(signer, addition));
         const published = agent.publishMembership([request]);
