@@ -153,4 +153,14 @@ export const ranges: readonly Regression[] = [
     ),
     test: ['testing/checkers/exemptions.test.ts', 'only if it replaces the former owner'],
   },
+  {
+    ...mutant(
+      'slowRestartOpensSecondRange',
+      'a host opens and keeps a second range if its first takes over 2 s to open again after a restart',
+      'cluster/blocks/open.ts',
+      'wasAbsent || keepsRanges(state, pool)',
+      'wasAbsent',
+    ),
+    test: ['cluster/blocks/open.test.ts', 'so that the host opens no second one'],
+  },
 ];

@@ -19,6 +19,7 @@ import {
 import { isYielding } from '../writes/index.ts';
 import { checkDisputes } from './disputes.ts';
 import { closeForHandover, isEarmarked, reopenAfterHandover } from './handover.ts';
+import { keepsRanges } from './ranges.ts';
 import { sendBlockEffect } from './requests.ts';
 
 /**
@@ -29,13 +30,14 @@ export const openTimeoutMs = 2_000;
 
 /**
  * Replaces `openTimeoutMs` for a block that the run directory did not have. It normally waits only for the check of the
- * host's addresses, for which any other block would wait too.
+ * host's addresses, for which any other block would wait too. A host's range has this time too, because the host would
+ * keep the block that it opened in its place.
  */
-const newBlockOpenTimeoutMs = 60_000;
+const longOpenTimeoutMs = 60_000;
 
 /** The time at which an opening block becomes `late`. */
-export function openDeadlineMs({ openedAtMs, wasAbsent }: Readonly<BlockState>): number {
-  return openedAtMs + (wasAbsent ? newBlockOpenTimeoutMs : openTimeoutMs);
+export function openDeadlineMs({ openedAtMs, hasLongTimeout }: Readonly<BlockState>): number {
+  return openedAtMs + (hasLongTimeout ? longOpenTimeoutMs : openTimeoutMs);
 }
 
 /** True if this node has a block of the pool that is open or opening. */
@@ -133,6 +135,7 @@ function beginOpeningBlock(turn: Turn, pool: Pool, prefix: Cidr, isNew: boolean)
   const piece = { pool: pool.name, prefix };
   if (!isNew && isEarmarked(state, piece)) return closeForHandover(turn, piece);
   if (existing?.phase === 'borrowed') return reopenAfterHandover(turn, piece);
+  const wasAbsent = existing === undefined || existing.isPublishing === true;
   blocks.set(key, {
     pool: pool.name,
     prefix,
@@ -141,7 +144,7 @@ function beginOpeningBlock(turn: Turn, pool: Pool, prefix: Cidr, isNew: boolean)
     isAwaited: state.wanted.has(pool.name),
     usable: usableCount(bookPool(pool), prefixOf(prefix), unusablePrefixes(state, pool.name)),
     used: existing?.used ?? 0,
-    wasAbsent: existing === undefined || existing.isPublishing === true,
+    hasLongTimeout: wasAbsent || keepsRanges(state, pool),
     isCounted: isNew || existing !== undefined,
     emptySinceMs: existing === undefined ? env.nowMs : existing.emptySinceMs,
   });

@@ -166,8 +166,8 @@ export interface BlockState {
   emptySinceMs: number | undefined;
   /** An offline block that this start is opening before it has booted. The run directory has not answered yet. */
   isPublishing?: boolean;
-  /** True if the run directory did not have the block when it began to open, so no earlier start was closing it. */
-  readonly wasAbsent?: boolean;
+  /** True if the run directory did not have the block when it began to open, so no earlier start was closing it. Also true for a host's range. */
+  readonly hasLongTimeout?: boolean;
 }
 
 /** This node's offline blocks. */
