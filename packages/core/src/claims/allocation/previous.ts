@@ -51,15 +51,15 @@ export function claimPreviousAddress(
     return ok(outcome.held);
   }
   if (outcome.kind !== 'withdrawn') return refusalOf(outcome);
-  if (blockSource(files, place, pool, address) !== 'own') return undefined;
   // A host keeps every range that it opens, so a mere preference must not reopen one that the host has given up.
-  if (pool.subnet === 'block' && sizeOf(block) > 1n) return undefined;
+  const isRange = pool.subnet === 'block' && sizeOf(block) > 1n;
+  if (isRange || blockSource(files, place, pool, address) !== 'own') return undefined;
   // While no block is open, as after a boot, the caller waits for any block. The short wait for this one begins then.
   if (namesIn(files, areaPath(place, pool.name, 'blocks')).length === 0) return undefined;
   const shortage = { resting: 0, leftMs: 0, isPreference: true };
   if (context.waitForSpace({ ...request, requested: address }, shortage)) return 'waited';
   if (!context.isPausing?.()) return undefined;
-  return refuseInPool(pool, 'no-space', 'the block of the previous address is not open yet');
+  return refuseInPool(pool, 'no-space', 'its previous address is not open yet');
 }
 
 /** Remembers the address of a successful ADD for the container's next start. */
