@@ -151,7 +151,10 @@ export const ranges: readonly Regression[] = [
       'program?.replaces?.former === reclaimed.member',
       'false',
     ),
-    test: ['testing/checkers/exemptions.test.ts', 'only if it replaces the former owner'],
+    test: [
+      'testing/checkers/exemptions.test.ts',
+      "only if it replaces the former owner: { replaced: 'other'",
+    ],
   },
   {
     ...mutant(
