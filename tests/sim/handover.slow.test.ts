@@ -21,3 +21,7 @@ it.each(sample(interruptions, 33))(
 it("a node accepts a migrating VM's addresses from a donor that has reused a grant counter", () => {
   expect(handoverSituations.holderGrantedTwice(testing)).toBe(undefined);
 });
+
+it("a VM's address stays in use in the table of names after its holder has died in a handover", () => {
+  expect(handoverSituations.holderStaysDead(testing)).toBe(undefined);
+});

@@ -216,6 +216,24 @@ function targetInherits(sim: Simulator): string | undefined {
   return fixture.problem ?? whyNotSettled(fixture, target);
 }
 
+/** Seed 2400044: the holder dies and is not forgotten. The target's table must still show the borrowed address as in use. */
+function holderStaysDead(sim: Simulator): string | undefined {
+  const { cluster, holder, target, prefix, problem } = startHandover(sim);
+  sim.bury(holder, 'die');
+  wait(cluster, allTimeoutsMs);
+  const checkNames = () =>
+    sim
+      .allCheckers()
+      .find(({ invariant }) => invariant === 'L9')
+      ?.settled?.(cluster);
+  const falseAlarm = problem ?? cluster.violation?.message ?? checkNames();
+  if (falseAlarm !== undefined) return falseAlarm;
+  if (phaseOn(target, prefix) !== 'borrowed')
+    return 'the situation does not come about: the block is not borrowed';
+  for (const { state } of cluster.nodes) state?.names?.bindings.clear();
+  return checkNames() === undefined ? 'L9 accepts a table without the address' : undefined;
+}
+
 /** A census knows no promises, so S19 does not hold. Without a hold-down the target gets the block; with one, it stays out of use. */
 function holderForceForgotten(now: boolean): (sim: Simulator) => string | undefined {
   return (sim) => {
@@ -519,6 +537,7 @@ export const handoverSituations = {
   heirHoldsDown: heirKeepsEarmark(false),
   heirAtOnce: heirKeepsEarmark(true),
   targetInherits,
+  holderStaysDead,
   holderForceForgotten: holderForceForgotten(false),
   holderForceForgottenNow: holderForceForgotten(true),
   targetForgottenFirst: targetForgotten(false),

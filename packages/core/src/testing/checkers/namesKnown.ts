@@ -1,5 +1,6 @@
 /** L9: every node learns which sticky name each address is bound to, and whether its container runs. */
 import { bindingsOf, isClusterSticky } from '../../cluster/names/index.ts';
+import { blockKey } from '../../cluster/state/index.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { knownPool } from './poolRules.ts';
 
@@ -34,7 +35,10 @@ function tableFingerprint({ state }: Machine): string {
   return rows.sort().join();
 }
 
-/** Checks that this node's table of sticky names marks as used exactly the addresses of its named containers. */
+/**
+ * Checks that this node's table of sticky names marks as used exactly the addresses of its named containers. A node
+ * that has borrowed a VM's address does not own it until the holder grants it, which a dead holder never does.
+ */
 function checkNamesInUse(node: Machine): string | undefined {
   const { state, replica, containers, cluster, name, member } = node;
   if (state === undefined) return undefined;
@@ -45,7 +49,11 @@ function checkNamesInUse(node: Machine): string | undefined {
     .map((address) => space.prefixOf(address >> 8));
   const boundAddresses = bindingsOf(state)
     .filter(({ releasedAtMs, isHeldDown }) => releasedAtMs === undefined && !isHeldDown)
-    .filter(({ pool, prefix }) => replica?.view.lookup(pool, prefix)?.owner === member)
+    .filter(
+      ({ pool, prefix }) =>
+        replica?.view.lookup(pool, prefix)?.owner === member ||
+        state.blocks.get(blockKey(pool, prefix))?.phase === 'borrowed',
+    )
     .map(({ prefix }) => prefix);
   if (liveStickyAddresses.sort().join() === boundAddresses.sort().join()) return undefined;
   return `named containers on ${name} have [${liveStickyAddresses}], but its table has [${boundAddresses}] in use`;
