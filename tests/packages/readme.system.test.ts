@@ -50,7 +50,7 @@ describe.skipIf(requires(needs))("the README's quick start", { timeout }, () => 
 
   it('gives three hosts a /24 each, whose containers ping each other through the bridge file', async () => {
     const [alder, birch, cedar] = hosts;
-    const join = readme.after('its new token on the third:');
+    const join = readme.after('with that token:');
     await birch.sh(
       join.replace('TOKEN', tokenIn(await alder.sh(readme.after('On the first host:')))),
     );
