@@ -122,8 +122,7 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     expect(first).toContain('resolves as web.hedgerow.internal');
     web = await alder.sh('docker exec web hostname -i');
     const script =
-      readme.after('with that token:').replace(install, '') +
-      readme.after('by its name:');
+      readme.after('with that token:').replace(install, '') + readme.after('by its name:');
     const second = await birch.sh(script.replace('TOKEN', tokenIn(first)));
     expect(second).toContain('3 packets received');
     expect(second).toMatch(/This host is up.*3 packets transmitted, 3 packets received/s);
