@@ -3,15 +3,18 @@ import {
   type Action,
   action,
   allCheckers,
+  bury,
   type Cluster,
   defaultPools,
   type FaultEvent,
   simulate,
   survivableFaultEvents,
+  type World,
 } from '@hedgerow/core/testing';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { SharedNames } from '../../packages/node-agent/src/ipam/names/nameLog.ts';
 import { devicePool } from '../../packages/node-agent/src/testing/nameLog/pool.ts';
+import { proposedVoters } from '../../packages/node-agent/src/testing/nameLog/safety.ts';
 import {
   nameLogLivenessChecker,
   nameLogWorkload,
@@ -29,23 +32,54 @@ const moveDisk: FaultEvent = {
     return `${node.name} restarts on another disk`;
   },
 };
-/** Keeps all but two members from becoming voters for a minute, by losing their messages of the name log. */
+
+/** Loses the name log's messages from all but two members for a minute, so that only those two vote, and any that `isLost` selects. */
+function keepTwoVoters(cluster: World, isLost: (from: string) => boolean = () => false): string {
+  const muted = cluster.nodes.slice(2).map(({ member }) => member);
+  const { receive } = SharedNames.prototype;
+  const spy = vi.spyOn(SharedNames.prototype, 'receive');
+  onTestFinished(() => spy.mockRestore());
+  spy.mockImplementation(function (this: SharedNames, from, frame) {
+    const isMuted = cluster.nowMs <= 60_000 && muted.includes(from);
+    if (!isMuted && !isLost(from)) receive.call(this, from, frame);
+  });
+  return 'only two members vote';
+}
+
 const twoVoters: FaultEvent = {
   name: 'twoVoters',
   hourly: () => 0,
   draw: () => [],
+  play: (cluster) => keepTwoVoters(cluster),
+};
+/** The second voter dies with its vote for a third undelivered. The third dies a minute later. */
+const loseVoterChange: FaultEvent = {
+  name: 'loseVoterChange',
+  hourly: () => 0,
+  draw: () => [],
   play(cluster) {
-    const muted = cluster.nodes.slice(2).map(({ member }) => member);
-    const { receive } = SharedNames.prototype;
-    const spy = vi.spyOn(SharedNames.prototype, 'receive');
-    onTestFinished(() => spy.mockRestore());
-    spy.mockImplementation(function (this: SharedNames, from, frame) {
-      if (cluster.nowMs > 60_000 || !muted.includes(from)) receive.call(this, from, frame);
+    let hasVoted = false;
+    return keepTwoVoters(cluster, (from) => {
+      const second = cluster.nodes[1];
+      if (from !== second?.member) return false;
+      if (hasVoted) return true;
+      const [, voters = []] = proposedVoters(second.disk.nameLog ?? new Map()) ?? [];
+      const third = cluster.nodes.find(({ member }) => member === voters[2]);
+      if (third === undefined) return false;
+      hasVoted = true;
+      cluster.after(1, () => bury(second, 'die'));
+      cluster.after(60_000, () => bury(third, 'die'));
+      return true;
     });
-    return 'only two members vote';
   },
 };
-const faultEvents = [...survivableFaultEvents, moveDisk, twoVoters, nameLogWorkload];
+const faultEvents = [
+  ...survivableFaultEvents,
+  moveDisk,
+  twoVoters,
+  loseVoterChange,
+  nameLogWorkload,
+];
 
 function at(seconds: number, name: string, args?: Parameters<typeof action>[2]): Action {
   const event = faultEvents.find((each) => each.name === name);
@@ -54,7 +88,12 @@ function at(seconds: number, name: string, args?: Parameters<typeof action>[2]):
 }
 
 /** Checks that every action strikes, that devices get addresses, and that only the `excused` limits apply. */
-function play(nodes: number, actions: readonly Action[], excused: readonly string[] = []): Cluster {
+function play(
+  nodes: number,
+  actions: readonly Action[],
+  excused: readonly string[] = [],
+  minAddresses = 20,
+): Cluster {
   const events = { faults: {}, workload: {}, actions: [at(0, 'sharedNames'), ...actions] };
   const { cluster, violation } = simulate(
     { seed: 1, nodes, lastsMs: 300_000, events },
@@ -69,7 +108,9 @@ function play(nodes: number, actions: readonly Action[], excused: readonly strin
   expect(violation && `${violation.invariant}: ${violation.message}`).toBe(undefined);
   expect(actions.filter(({ name }) => !cluster.coverage.faults.has(name))).toEqual([]);
   expect([...cluster.excused.keys()].filter((key) => /^(S23: |L15$)/.test(key))).toEqual(excused);
-  expect(linesWith(cluster, /confirms that device\d has 10\./).length).toBeGreaterThan(20);
+  expect(linesWith(cluster, /confirms that device\d has 10\./).length).toBeGreaterThan(
+    minAddresses,
+  );
   return cluster;
 }
 
@@ -135,6 +176,16 @@ it('the name log reports a loss if its only survivor is one of two voters, and w
     'S23: half of the voters were lost',
     'S23: the lost half of the voters continued alone',
   ]);
+});
+
+it('the name log reports a possible loss if one of two voters is forgotten, and so is the member that was to become the third', () => {
+  const actions = [
+    at(0, 'loseVoterChange'),
+    at(200, 'forget', { other: 0 }),
+    at(220, 'forget', { other: 1 }),
+  ];
+  // Devices get addresses only in the first minute, because the table is unverified afterwards.
+  play(7, actions, ['S23: half of the voters were lost'], 0);
 });
 
 it.each([

@@ -195,6 +195,19 @@ describe('the cluster', () => {
     expect(allocate(c, 'y')).toBe('10.0.0.3');
   });
 
+  it('chooses no address if the lost voter may have added another, which is lost too', () => {
+    const { world, a, b, allocate, remove } = cluster(2);
+    const added = world.join();
+    const hasVoted = (): boolean => b.disk.get('head')?.includes(`"voters":[`) === true;
+    expect(world.run(10_000, hasVoted)).toBe(true);
+    // The vote of b arrives, but b never learns of the decision.
+    for (const { member } of [a, added]) world.cuts.add(`${member} ${b.member}`);
+    expect(allocate(a, 'x')).toBe('10.0.0.2');
+    expect(b.status()?.voters).toEqual([a.member, b.member]);
+    remove('gone', a, added);
+    expect(allocate(b, 'y')).toBe('unverified');
+  });
+
   it('waits for an operator if a majority departs without a force-forget', () => {
     const { world, a, b, c, allocate, remove } = cluster(3);
     remove('gone', a, b);

@@ -19,4 +19,28 @@ export const nameLog: readonly Regression[] = [
     ],
     test: ['../../../tests/sim/sharedNames.slow.test.ts', 'was forgotten while cut off'],
   },
+  {
+    name: 'logUndecidedVotersReported',
+    says: 'S23 reports an unverified table although most voters of the undecided entry are lost',
+    patches: [
+      {
+        file: '../../node-agent/src/testing/nameLog/safety.ts',
+        search: 'this.#recordProposal(rows);',
+        replace: '',
+      },
+    ],
+    test: ['../../../tests/sim/sharedNames.slow.test.ts', 'was to become the third'],
+  },
+  {
+    name: 'logIgnoresUndecidedVoters',
+    says: 'a census trusts its table although most voters of the undecided entry are lost',
+    patches: [
+      {
+        file: 'nameLog/census.ts',
+        search: 'isMajorityLost(replica, votersIn(inheritedRows) ?? []) ||',
+        replace: '',
+      },
+    ],
+    test: ['../../../tests/sim/nameLog/situations.test.ts', 'may have added another'],
+  },
 ];

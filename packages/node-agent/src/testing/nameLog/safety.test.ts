@@ -20,6 +20,7 @@ function redecide(departed: readonly string[], address: string): readonly string
     const table = { list: () => [{ name: 'laptop', address: held }] };
     safety.observe({
       node,
+      rows: new Map(),
       names: { status: () => ({ index, voters, rivals: [] }), table },
     } as never);
   };
@@ -43,9 +44,13 @@ it('the name log checker reports two current members that apply one entry with d
 
 /**
  * The voters are a and b. After b and c are force-forgotten, a marks its table as unverified, and then contradicts an
- * earlier answer. Returns the violations.
+ * earlier answer. Before that, a has voted for the voters `proposed`, if any. Returns the violations.
  */
-function loseHalf(guardianOfB: string, continuesAlone: boolean): readonly string[] {
+function loseHalf(
+  guardianOfB: string,
+  continuesAlone: boolean,
+  proposed: readonly string[] = [],
+): readonly string[] {
   const violations: string[] = [];
   const isGone = (member: string): boolean => member !== 'a';
   const latest = () => ({ members: [{ member: guardianOfB }] });
@@ -61,9 +66,12 @@ function loseHalf(guardianOfB: string, continuesAlone: boolean): readonly string
   }));
   const violated = (_: string, what: string) => violations.push(what);
   const safety = new NameLogSafetyChecker({ nodes, say() {}, excuse() {}, violated } as never);
+  const row = { kind: 'voters', voters: proposed.map((member) => ({ member })) };
+  const accepted = { entry: { index: 2, rows: proposed.length > 0 ? [row] : [] } };
+  const rows = new Map([['head', JSON.stringify({ accepted })]]);
   const apply = (node: unknown, status: object) => {
     const names = { status: () => ({ ...status, rivals: [] }), table: { list: () => [] } };
-    safety.observe({ node, names } as never);
+    safety.observe({ node, names, rows } as never);
   };
   apply(nodes[0], { index: 1, voters: ['a', 'b'] });
   if (continuesAlone) apply(nodes[1], { index: 2, voters: ['b'] });
@@ -79,4 +87,9 @@ it('the name log checker excuses a lost name only if a force-forgotten voter had
 
 it("the name log checker reports an unverified table if the lost voter's guardian has survived", () => {
   expect(loseHalf('a', true)).toEqual([expect.stringContaining('is unverified'), 'a name is lost']);
+});
+
+it('the name log checker accepts an unverified table after an undecided change of the voters only if most new voters are lost', () => {
+  expect(loseHalf('a', false, ['a', 'b', 'c'])).toEqual(['a name is lost']);
+  expect(loseHalf('a', false, ['a', 'c'])).toContainEqual(expect.stringContaining('is unverified'));
 });

@@ -3,7 +3,7 @@
  * that the guarantees permit: after a majority of the voters was lost, after a lost half has continued alone, or while a
  * copied disk is undetected.
  */
-import type { NameLogStatus } from '@hedgerow/core/internal/nameLog';
+import { NameLogLoader, type NameLogStatus } from '@hedgerow/core/internal/nameLog';
 import type { Machine, World } from '@hedgerow/core/testing';
 import { devicePool } from './pool.ts';
 import type { NameReplica } from './replica.ts';
@@ -18,6 +18,19 @@ function tableText({ voters, bindings }: TableState): string {
   return [...voters, ...bindings].join(' ');
 }
 
+/** The voters that a replica's undecided entry appoints, with that entry's index, if its disk has such a vote. */
+export function proposedVoters(
+  rows: NameReplica['rows'],
+): readonly [number, readonly string[]] | undefined {
+  const head = rows.get('head');
+  if (head === undefined) return undefined;
+  const loader = new NameLogLoader();
+  loader.add('head', head);
+  const entry = loader.head.accepted?.entry;
+  const row = entry?.rows.find((each) => each.kind === 'voters');
+  return entry && row && [entry.index, row.voters.map(({ member }) => member)];
+}
+
 /** Checks S23 in one run. */
 export class NameLogSafetyChecker {
   readonly #cluster: World;
@@ -25,6 +38,8 @@ export class NameLogSafetyChecker {
   readonly #tables = new Map<number, TableState>();
   /** The status of each machine's replica when it last changed. */
   readonly #statuses = new Map<Machine, NameLogStatus>();
+  /** For each index, the lists of voters that replicas have voted for, by their text. */
+  readonly #proposedVoters = new Map<number, Map<string, readonly string[]>>();
   /** The members whose disks have lost votes, or are copies that may have. */
   readonly #restoredMembers = new Set<string>();
   #highestIndex = 0;
@@ -72,9 +87,10 @@ export class NameLogSafetyChecker {
   }
 
   /** Compares a replica's table with those that other replicas had at the same index. */
-  observe({ node, names }: NameReplica): void {
+  observe({ node, names, rows }: NameReplica): void {
     const status = names.status();
     if (status === undefined) return;
+    this.#recordProposal(rows);
     const { index, voters, isUnverified, invalidEntry, rivals } = status;
     if (invalidEntry)
       this.reportContradiction(`${node.name} refuses an entry: ${invalidEntry.detail}`);
@@ -96,6 +112,14 @@ export class NameLogSafetyChecker {
     this.#tables.set(index, table);
     this.#statuses.set(node, status);
     this.#highestIndex = Math.max(this.#highestIndex, index);
+  }
+
+  #recordProposal(rows: NameReplica['rows']): void {
+    const proposal = proposedVoters(rows);
+    if (proposal === undefined) return;
+    const [index, voters] = proposal;
+    const proposals = this.#proposedVoters.get(index) ?? new Map();
+    this.#proposedVoters.set(index, proposals.set(voters.join(), voters));
   }
 
   /**
@@ -140,13 +164,18 @@ export class NameLogSafetyChecker {
     else cluster.excuse('S23', 'half of the voters were lost');
   }
 
-  /** The entry of a survivor that has lost half of its voters, one of them together with a member that did not vote. */
+  /**
+   * The entry of a survivor that has lost half of its voters, together with a member that did not vote: one that was
+   * force-forgotten or revoked, or one that the next, undecided entry adds, so that a majority of its voters is lost.
+   */
   #indexOfHalfLoss(isLost: (member: string) => boolean): number | undefined {
     for (const [{ isGone, replica }, { voters, index }] of this.#statuses) {
       const lost = voters.filter(isLost);
       if (isGone || replica === undefined || lost.length * 2 < voters.length) continue;
       const others = lost.flatMap((voter) => this.#lostGuardians(replica, voter));
       if (others.some((member) => !voters.includes(member))) return index;
+      const proposals = [...(this.#proposedVoters.get(index + 1)?.values() ?? [])];
+      if (proposals.some((next) => next.filter(isLost).length * 2 > next.length)) return index;
     }
     return undefined;
   }
