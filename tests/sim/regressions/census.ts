@@ -374,4 +374,28 @@ export const census: readonly Regression[] = [
     ],
     situation: 'donorLostInTakeBack',
   },
+  {
+    name: 'nowFreesTradedBlock',
+    says: '`--now` for one of the members that a census removed frees a block that it had granted to another',
+    patches: [
+      {
+        file: 'membership/pins.ts',
+        search: 'waivers.length === 0 || this.unconfirmedWith(member).length === 0',
+        replace: 'true',
+      },
+    ],
+    test: ['cluster/census/removedTogether.test.ts', 'until --now has named both'],
+  },
+  {
+    name: 'nowForEmptyMemberLost',
+    says: '`--now` publishes nothing for a member without space, so the others of its census keep waiting',
+    patches: [
+      {
+        file: 'cluster/recovery/confirmations.ts',
+        search: ' || env.replica.registers.overriddenWith(member).length > 0',
+        replace: '',
+      },
+    ],
+    test: ['cluster/census/removedTogether.test.ts', 'without any known space'],
+  },
 ];

@@ -60,7 +60,7 @@ export {
   stickyBindingAt,
   vmReportsOf,
 } from './names/index.ts';
-export { formerOwnersOfHoldDowns } from './recovery/index.ts';
+export { awaitedConfirmations, formerOwnersOfHoldDowns } from './recovery/index.ts';
 export {
   alarmsOf,
   areBlocksConfirmed,

@@ -11,7 +11,11 @@ const network = `sha256:${'0'.repeat(64)}`;
 function confirmedBy(by: string): { admissions: Admissions; pins: Pins } {
   const admissions = new Admissions(roots);
   for (const entry of [admit('F', 'O', 'operator'), admit('F', 'M')]) admissions.add(entry);
-  const registers = { isGone: (member: string) => member === 'D', overridden: new Map() };
+  const registers = {
+    isGone: (member: string) => member === 'D',
+    overridden: new Map(),
+    overriddenWith: () => [],
+  };
   const pins = new Pins({ admissions, registers, verify: fakeVerify });
   pins.add(signPins(fakeSigner('D'), network, undefined, [{ pool: 'p', prefix: '10.0.0.0/26' }]));
   const order = signOrder(network, fakeSigner(by), 'D');

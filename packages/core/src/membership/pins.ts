@@ -53,6 +53,7 @@ interface MembershipFacts {
   readonly admissions: Pick<Admissions, 'mayOrder' | 'wasAdmitted'>;
   readonly registers: {
     isGone(member: MemberId): boolean;
+    overriddenWith(member: MemberId): readonly MemberId[];
     readonly overridden: ReadonlyMap<MemberId, { readonly heir: MemberId }>;
   };
   readonly verify: Verify;
@@ -130,6 +131,12 @@ export function memberOfPinStatement({ body }: SignedRegister): MemberId | undef
   return readEnvelope(body.certificate, statementShape)?.member;
 }
 
+/** Returns the member that an entry confirms as permanently off, if it is a confirmation. It verifies no signature. */
+export function memberOfConfirmation({ body }: SignedRegister): MemberId | undefined {
+  if (body.owner !== confirmationEnvelopeOwner) return undefined;
+  return readEnvelope(body.certificate, confirmationShape)?.fields[0];
+}
+
 /** Tracks each member's pins. The answers depend only on which entries were added, not on their order. */
 export class Pins {
   readonly #membership: MembershipFacts;
@@ -169,6 +176,26 @@ export class Pins {
         ((order !== undefined && admissions.mayOrder(order.by, 'ever')) ||
           registers.overridden.get(member)?.heir === signer),
     );
+  }
+
+  /** The members that were force-forgotten together with this one, and have no confirmation. */
+  unconfirmedWith(member: MemberId): readonly MemberId[] {
+    const others = this.#membership.registers.overriddenWith(member);
+    if (others.length === 0) return others;
+    const confirmed = new Set(this.confirmations().map((each) => each.member));
+    return others.filter((each) => !confirmed.has(each));
+  }
+
+  /**
+   * The waivers that count. Members that one census removed may have granted each other space that no record shows. Until
+   * all of them have a confirmation, only the waivers for a confirmed member's pinned blocks count.
+   */
+  waivers(): readonly HoldDownWaiver[] {
+    return this.confirmations().flatMap(({ member, waivers }) => {
+      if (waivers.length === 0 || this.unconfirmedWith(member).length === 0) return waivers;
+      const pinned = new Set(this.of(member)?.blocks.map(({ prefix }) => prefix));
+      return waivers.filter(({ prefix }) => pinned.has(prefix));
+    });
   }
 
   /**

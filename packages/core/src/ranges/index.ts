@@ -11,7 +11,7 @@ export {
 export { RangeKeeper, type RangeRecord } from './keeper.ts';
 export { announcesRanges, type ListedRange, listRanges, publishedRanges } from './list.ts';
 export { RangeListFollower } from './listChanges.ts';
-export { freesRanges } from './removal.ts';
+export { freeingCall, freesRanges } from './removal.ts';
 export { RangeAttempt, type RangeWant } from './request.ts';
 export { Succession } from './succession.ts';
 export { countRanges } from './use.ts';

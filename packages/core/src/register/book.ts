@@ -124,6 +124,8 @@ class ProofIndex implements RegisterBook {
   private readonly reconfigurations: KnownReconfigurations;
   private readonly departed = new Set<MemberId>();
   readonly overridden = new Map<MemberId, GiveUpOrder>();
+  /** The members that each census force-forgot, by its heir and Merkle root. */
+  private readonly censuses = new Map<string, Set<MemberId>>();
   private readonly restoredSets = new Map<MemberId, GuardianSet>();
   /** Certificates that no proven guardian set backs yet, by owner and epoch. */
   private readonly waiting = new Map<string, CertificateEntry[]>();
@@ -189,6 +191,13 @@ class ProofIndex implements RegisterBook {
     return this.overridden.has(member);
   }
 
+  overriddenWith(member: MemberId): readonly MemberId[] {
+    const members = [...this.censuses.values()].flatMap((each) =>
+      each.has(member) ? [...each] : [],
+    );
+    return [...new Set(members)].filter((each) => each !== member).sort();
+  }
+
   givenBack(owner: MemberId): GuardianSet | undefined {
     return this.restoredSets.get(owner);
   }
@@ -228,6 +237,7 @@ class ProofIndex implements RegisterBook {
       this.applyCertificates(this.takeDeferred(owner, next.epoch));
       return true;
     }
+    getOrCompute(this.censuses, `${override.heir} ${override.records}`, () => new Set()).add(owner);
     const known = this.overridden.get(owner);
     if (known === undefined || orderSortKey(order) < orderSortKey(known))
       this.overridden.set(owner, order);

@@ -26,7 +26,10 @@ export interface OverrideBody {
   /** The last epoch of the owner's register that was known. */
   readonly epoch: number;
   readonly heir: MemberId;
-  /** Merkle root over the ids of the records that transfer the owner's space to the heir. */
+  /**
+   * Merkle root over the ids of the records that transfer space to the heir. All overrides of one census have the same
+   * root, which shows that their owners were force-forgotten together.
+   */
   readonly records: string;
   /** The next epoch's guardian set, which is the owner alone. Present only if owner and heir are the same. */
   readonly next?: GuardianSet;

@@ -71,6 +71,8 @@ export interface RegisterBook {
   readonly overridden: ReadonlyMap<MemberId, GiveUpOrder>;
   /** True if the member was force-forgotten, so its register no longer counts. */
   isOverridden(member: MemberId): boolean;
+  /** The other members that a census force-forgot together with this one, sorted. Their overrides have one Merkle root. */
+  overriddenWith(member: MemberId): readonly MemberId[];
   /**
    * If a census made this living owner its own only guardian after a lost quorum, returns the resulting guardian set.
    * After several such censuses, returns the latest set.

@@ -35,6 +35,15 @@ export interface ForgetReport {
   readonly keepsDurable?: true;
   /** How many blocks the member pins, if any. Only a `forget` with `now` lets other members use them. */
   readonly pinnedBlocks?: number;
+  /**
+   * The members that were force-forgotten together with this one, and that no `forget` with `now` has named yet. Until
+   * each `command` has run, `now` frees only this member's pinned blocks.
+   */
+  readonly heldDownFor?: readonly {
+    readonly member: MemberId;
+    readonly name: string;
+    readonly command: string;
+  }[];
   /** The predicted answer to a `forget`. Absent if the member has departed. */
   readonly preview?: {
     /** This says why a plain `forget` would be refused now. */

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { minMembersForGuardians } from '@hedgerow/core/internal/cluster';
-import { freesRanges } from '@hedgerow/core/internal/ranges';
+import { freeingCall, freesRanges } from '@hedgerow/core/internal/ranges';
 import type { Agent } from '../contract/agent.ts';
 import type { RemovalReport } from '../contract/departures.ts';
 import type { MemberReport } from '../contract/members.ts';
@@ -13,6 +13,7 @@ import { createForgetter } from '../library/forgetLost.ts';
 import { becomeOperator } from '../library/invitation.ts';
 import { findLostReplica, waitUntilRemoved } from '../library/removal.ts';
 import { nameOrId } from '../support/text.ts';
+import { warnProgram } from '../support/warnProgram.ts';
 import { checkActiveMember, checkPeerOpen, type Peer } from './peer.ts';
 
 /** Implements `Ranges.remove`. */
@@ -31,13 +32,33 @@ export async function removePeers(
   if (!operator.ok) return operator;
   const forget = createForgetter(peer, { now });
   const freeRanges = createRangeFreer(agent, members.value);
-  return waitUntilRemoved(names.join(', '), signal, async () => {
+  const removed = await waitUntilRemoved(names.join(', '), signal, async () => {
     const precheck = await checkRemovable(agent, members.value, force);
     if (!precheck.ok || precheck.value !== undefined) return precheck;
     const forgetProgress = forget(members.value);
     if (!forgetProgress.ok || forgetProgress.value !== undefined) return forgetProgress;
     return now ? freeRanges() : ok(undefined);
   });
+  if (removed.ok && now) warnOfHoldDown(peer, members.value);
+  return removed;
+}
+
+/** Names the peers that were removed together with these, and for whose `now` the rest of their space still waits. */
+function warnOfHoldDown({ agent, log }: Peer, members: readonly string[]): void {
+  for (const member of members) {
+    const report = agent.aboutForget(member);
+    if (!report.ok) continue;
+    const missing =
+      report.value.heldDownFor?.filter((each) => !members.includes(each.member)) ?? [];
+    if (missing.length === 0) continue;
+    const names = missing.map(nameOrId).join(', ');
+    const calls = missing.map((each) => freeingCall(each.member)).join(' and ');
+    warnProgram(
+      log,
+      'HEDGEROW_HOLD_DOWN',
+      `remove: the known ranges of ${nameOrId(report.value)} are free, but its other space stays in hold-down. It was removed together with ${names}, which may have got some of it. Once nothing there uses any range, call ${calls}.`,
+    );
+  }
 }
 
 async function findPeers(

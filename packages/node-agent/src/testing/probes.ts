@@ -116,8 +116,7 @@ export function probedBlocksChecker(): Checker {
 function waivedKeys(node: Machine, pool: string): readonly string[] {
   const poolPrefix = node.state?.pools.get(pool)?.prefix;
   if (poolPrefix === undefined) return [];
-  return (node.replica?.pins.confirmations() ?? [])
-    .flatMap(({ waivers }) => waivers)
+  return (node.replica?.pins.waivers() ?? [])
     .filter(({ prefix }) => covers(prefixOf(poolPrefix), prefixOf(prefix)))
     .flatMap(({ prefix }) => keysOf(node, pool, prefix));
 }

@@ -74,7 +74,7 @@ export function applyHoldDownWaivers(turn: Turn): void {
   const { state, env } = turn;
   if (state.holdDownDeadlines.size === 0 && state.pinnedHoldDowns.size === 0) return;
   if (!state.booted || state.quarantined) return;
-  const waivers = env.replica.pins.confirmations().flatMap((each) => each.waivers);
+  const waivers = env.replica.pins.waivers();
   if (waivers.length === 0 || isChangePending(state, 'rested')) return;
   for (const { pool, prefix, use, record } of estateOf(state).holdings) {
     if (use !== 'resting') continue;

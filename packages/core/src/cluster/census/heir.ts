@@ -49,10 +49,9 @@ import {
   forceForgetProblem,
   hasLeftoverSpace,
   isLastMember,
-  orderFor,
 } from './conditions.ts';
 import { findContradiction } from './contradiction.ts';
-import { inheritFrom } from './inheritance.ts';
+import { inheritSpace } from './inheritance.ts';
 import { onCensus, ownershipHash } from './participant.ts';
 import { publishPoolAdditions } from './poolAdditions.ts';
 
@@ -196,13 +195,7 @@ function evaluateRound(turn: Turn, census: Census, participants: readonly Member
   if (census.stuck.length > 0) return restoreRegisters(turn, census);
   const unbarredAnswers = [...census.answers].filter(([, { isShut }]) => !isShut);
   if (unbarredAnswers.length > 0) return retryUnbarredMembers(turn, census, unbarredAnswers);
-  const answers = [...census.answers.values()];
-  census.inherits = new Map(
-    census.owners.map((owner) => {
-      const order = orderFor(census.orders, owner);
-      return [owner, inheritFrom(turn, order, answers, census.now)];
-    }),
-  );
+  census.inherits = inheritSpace(turn, census);
   // With nothing to inherit, no write follows whose result would end the census.
   finishCensus(turn, census, census.inherits);
 }

@@ -5,46 +5,63 @@
 import { formatPrefix, overlaps, prefixOf, subtract } from '../../address/index.ts';
 import type { Prefix } from '../../address/types.ts';
 import type { MemberId } from '../../crypto/types.ts';
-import { recordId, signRecord } from '../../entries/idsAndSignatures.ts';
+import { recordId, signRecord, signRegister } from '../../entries/idsAndSignatures.ts';
 import type { GiveUpOrder } from '../../entries/order.ts';
-import type { RecordBody, SignedRecord } from '../../entries/types.ts';
+import type { RecordBody, SignedRecord, SignedRegister } from '../../entries/types.ts';
 import { encodeOverride, merklePaths, signOverride } from '../../register/index.ts';
 import { pinsOfOthers } from '../blocks/index.ts';
 import type { CensusAnswer } from '../contract/index.ts';
-import { latestAcceptor, publishProof } from '../guarding/index.ts';
-import { estateOf, type Turn } from '../state/index.ts';
+import { latestAcceptor } from '../guarding/index.ts';
+import { type Census, estateOf, type Turn } from '../state/index.ts';
 import { queueIntent } from '../writes/index.ts';
+import { orderFor } from './conditions.ts';
 
 /** The most inherited records that the heir puts into one register write. */
 const recordsPerWrite = 64;
 
+/** What the heir takes from one force-forgotten member. */
+interface Inheritance {
+  readonly order: GiveUpOrder;
+  readonly bodies: readonly RecordBody[];
+}
+
 /**
- * Signs and queues the records that give this node a force-forgotten member's space, except what census answers list.
- * Returns the value that this node's grant counter for that member will have once the records are written. Does nothing
+ * Signs and queues the records that give this node the force-forgotten members' space, except what census answers list.
+ * Returns the value that this node's grant counter for each member will have once the records are written. Does nothing
  * for a member that was force-forgotten before and has no space left.
  */
-export function inheritFrom(
-  turn: Turn,
-  order: GiveUpOrder,
-  answers: readonly CensusAnswer[],
-  skipsHoldDown: boolean,
-): number {
+export function inheritSpace(turn: Turn, census: Census): ReadonlyMap<MemberId, number> {
   const { state, env } = turn;
-  const { member: owner } = order;
-  const lastCounter = estateOf(state).in[owner] ?? 0;
-  const bodies = unclaimedRecordBodies(turn, owner, answers);
-  if (bodies.length === 0 && env.replica.registers.isOverridden(owner)) return lastCounter;
-  let counter = lastCounter;
-  for (const part of splitIntoWrites(
-    turn,
-    certifyWithOverride(turn, order, bodies),
-    skipsHoldDown,
-  )) {
-    const change = { kind: 'inherit' as const, from: owner, counter: counter + 1, ...part };
-    queueIntent(turn, { kind: 'change', change });
-    counter += part.records.length;
+  const answers = [...census.answers.values()];
+  const inheritances = census.owners
+    .map((owner) => ({
+      order: orderFor(census.orders, owner),
+      bodies: unclaimedRecordBodies(turn, owner, answers),
+    }))
+    .filter(
+      ({ order, bodies }) => bodies.length > 0 || !env.replica.registers.isOverridden(order.member),
+    );
+  const counters = new Map(census.owners.map((owner) => [owner, estateOf(state).in[owner] ?? 0]));
+  for (const [owner, records] of certifyWithOverrides(turn, inheritances)) {
+    let counter = counters.get(owner) ?? 0;
+    for (const part of splitIntoWrites(turn, records, maySkipHoldDown(turn, census, owner))) {
+      const change = { kind: 'inherit' as const, from: owner, counter: counter + 1, ...part };
+      queueIntent(turn, { kind: 'change', change });
+      counter += part.records.length;
+    }
+    counters.set(owner, counter);
   }
-  return counter;
+  return counters;
+}
+
+/** If an earlier census removed the owner, `--now` must also cover the members that were removed with it. */
+function maySkipHoldDown(
+  { env }: Turn,
+  { now, named, allDestroyed }: Census,
+  owner: MemberId,
+): boolean {
+  const isCovered = (member: MemberId): boolean => allDestroyed === true || named.includes(member);
+  return now && env.replica.pins.unconfirmedWith(owner).every(isCovered);
 }
 
 interface RecordBatch {
@@ -126,24 +143,39 @@ function unclaimedRecordBodies(
 }
 
 /**
- * Signs and publishes the override, and returns the signed records, each with the override and its Merkle path as the
- * certificate.
+ * Signs and publishes the overrides, and returns each member's signed records, with its override and their Merkle paths
+ * as certificates.
+ *
+ * The overrides share one tree, by which other nodes tell that these members were removed together. The members' ids are
+ * leaves too, so that two censuses without records have different roots. One write publishes all overrides, before any record.
  */
-function certifyWithOverride(
+function certifyWithOverrides(
   turn: Turn,
-  order: GiveUpOrder,
-  bodies: readonly RecordBody[],
-): readonly SignedRecord[] {
+  inheritances: readonly Inheritance[],
+): ReadonlyMap<MemberId, readonly SignedRecord[]> {
   const { state, env } = turn;
-  const { member: owner } = order;
-  const storedEpoch = latestAcceptor(state, owner)?.record.set.epoch ?? 1;
-  const epoch = Math.max(storedEpoch, env.replica.registers.latest(owner)?.epoch ?? 1);
-  const ids = bodies.map(recordId);
-  const override = signOverride(state.network, env.signer, order, { epoch, records: ids });
-  publishProof(turn, owner, encodeOverride(override));
-  const paths = merklePaths(ids);
-  return bodies.map((body, index) => ({
-    ...signRecord(env.signer, body),
-    certificate: encodeOverride({ ...override, path: paths[index] ?? [] }),
-  }));
+  const { network } = state;
+  const leaves = inheritances.flatMap(({ order, bodies }) => [
+    order.member,
+    ...bodies.map(recordId),
+  ]);
+  const paths = new Map(merklePaths(leaves).map((path, index) => [leaves[index], path]));
+  const entries: SignedRegister[] = [];
+  const records = new Map<MemberId, readonly SignedRecord[]>();
+  for (const { order, bodies } of inheritances) {
+    const { member: owner } = order;
+    const storedEpoch = latestAcceptor(state, owner)?.record.set.epoch ?? 1;
+    const epoch = Math.max(storedEpoch, env.replica.registers.latest(owner)?.epoch ?? 1);
+    const override = signOverride(network, env.signer, order, { epoch, records: leaves });
+    entries.push(
+      signRegister(env.signer, { network, owner, certificate: encodeOverride(override) }),
+    );
+    const certify = (body: RecordBody): SignedRecord => ({
+      ...signRecord(env.signer, body),
+      certificate: encodeOverride({ ...override, path: paths.get(recordId(body)) ?? [] }),
+    });
+    records.set(owner, bodies.map(certify));
+  }
+  if (entries.length > 0) queueIntent(turn, { kind: 'publish', entries });
+  return records;
 }

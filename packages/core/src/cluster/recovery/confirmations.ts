@@ -1,6 +1,6 @@
 /**
  * Publishes what `forget --now` confirms: that a member's disk will never boot again. That ends its pins and, if it was
- * forgotten earlier, the hold-down of its space.
+ * forgotten earlier, the hold-down of its space. `Pins.waivers` decides when the heir may act on it.
  *
  * Guarantee: the confirmation is published only after the command has succeeded. It would otherwise end the pins of a
  * member that lives on, when that member is forgotten later.
@@ -9,11 +9,17 @@ import type { MemberId } from '../../crypto/types.ts';
 import { recordId } from '../../entries/idsAndSignatures.ts';
 import type { Order } from '../../entries/order.ts';
 import type { RecordKind } from '../../entries/types.ts';
-import { type HoldDownWaiver, maxPins, type Pin, signPinsEnded } from '../../membership/pins.ts';
+import {
+  type HoldDownWaiver,
+  maxPins,
+  memberOfConfirmation,
+  type Pin,
+  signPinsEnded,
+} from '../../membership/pins.ts';
 import { decodeProof } from '../../register/index.ts';
 import type { Env } from '../contract/index.ts';
 import { estateOf, type NodeState, sliceOf, type Turn } from '../state/index.ts';
-import { queueIntent } from '../writes/index.ts';
+import { isEntryPending, queueIntent } from '../writes/index.ts';
 
 /** Remembers whether the operator's latest command for this member had `--now`. */
 export function recordForgetConfirmation(
@@ -49,16 +55,30 @@ export function publishForgetConfirmations(turn: Turn): void {
     const holdDownWaivers = hadDeparted
       ? [...pinWaivers(turn, pins), ...waiversForReclaimedSpace(turn, member)]
       : [];
-    const entryCount = Math.max(
-      Math.sign(pins.length),
-      Math.ceil(holdDownWaivers.length / maxPins),
-    );
+    // The space of the members that the same census removed waits for this confirmation, even if it has no waivers.
+    const isAwaited = pins.length > 0 || env.replica.registers.overriddenWith(member).length > 0;
+    const entryCount = Math.max(isAwaited ? 1 : 0, Math.ceil(holdDownWaivers.length / maxPins));
     const entries = Array.from({ length: entryCount }, (_, index) => {
       const batch = holdDownWaivers.slice(index * maxPins, (index + 1) * maxPins);
       return signPinsEnded(env.signer, state.network, { member, order, waivers: batch });
     });
     if (entryCount > 0) queueIntent(turn, { kind: 'publish', entries });
   }
+}
+
+/** The members that `--now` must also name before the space of this force-forgotten member leaves its hold-down. */
+export function awaitedConfirmations(
+  state: NodeState,
+  { replica }: Pick<Env, 'replica'>,
+  member: MemberId,
+): readonly MemberId[] {
+  const isUnderway = (other: MemberId): boolean =>
+    state.pendingConfirmations.has(other) ||
+    isEntryPending(
+      state,
+      (entry) => entry.type === 'register' && memberOfConfirmation(entry) === other,
+    );
+  return replica.pins.unconfirmedWith(member).filter((other) => !isUnderway(other));
 }
 
 /** No other member has used a block since it was pinned, so it may leave its hold-down whichever way it has taken. */
@@ -102,7 +122,7 @@ function reclaimsBy(
   });
 }
 
-/** The forgotten members for which `forget --now` would end a hold-down of the pool on this node. */
+/** The forgotten members that `forget --now` must name to end the hold-downs of the pool on this node. */
 export function formerOwnersOfHoldDowns(
   state: NodeState,
   env: Pick<Env, 'replica'>,
@@ -115,5 +135,11 @@ export function formerOwnersOfHoldDowns(
   const reclaims = reclaimsBy(env, state.member).filter(({ record }) =>
     holdingsInHoldDown.some((each) => each.record.startsWith(record)),
   );
-  return [...new Set(reclaims.map(({ from }) => from))].sort();
+  const { pins } = env.replica;
+  const confirmed = new Set(pins.confirmations().map(({ member }) => member));
+  const members = [...new Set(reclaims.map(({ from }) => from))].flatMap((owner) => {
+    const others = pins.unconfirmedWith(owner);
+    return others.length > 0 && confirmed.has(owner) ? others : [owner, ...others];
+  });
+  return [...new Set(members)].sort();
 }

@@ -16,6 +16,7 @@ export {
   withOwnGuardiansVotes,
 } from './checkGuarded.ts';
 export {
+  awaitedConfirmations,
   formerOwnersOfHoldDowns,
   publishForgetConfirmations,
   recordForgetConfirmation,

@@ -194,7 +194,9 @@ async function removeAll(
   timeoutMs: number,
 ): Promise<Result<readonly ForgetReport[]>> {
   const results: Result<readonly ForgetReport[]>[] = [];
-  for (const removal of removals) results.push(await forgetTargets(context, removal, timeoutMs));
+  const named = removals.flatMap(({ targets }) => targets.map(({ member }) => member));
+  for (const removal of removals)
+    results.push(await forgetTargets(context, removal, named, timeoutMs));
   const [failure, ...others] = results.flatMap((each) => (each.ok ? [] : [each]));
   if (failure === undefined) return ok(results.flatMap((each) => (each.ok ? each.value : [])));
   if (others.length === 0) return failure;
@@ -205,6 +207,7 @@ async function removeAll(
 async function forgetTargets(
   context: CommandContext,
   { targets, request }: Removal,
+  named: readonly string[],
   timeoutMs: number,
 ): Promise<Result<readonly ForgetReport[]>> {
   const { config } = context;
@@ -215,7 +218,8 @@ async function forgetTargets(
     const done = await waitForForget(context, each.member, timeoutMs, request);
     if (!done.ok) return done;
     reports.push(done.value);
-    const text = request.now && each.isGone ? holdDownEndedText : forgottenText;
+    const text = (report: ForgetReport): string =>
+      request.now && each.isGone ? holdDownEndedText(report, named) : forgottenText(report);
     if (!config.json) printResult(context, done.value, text);
   }
   return ok(reports);

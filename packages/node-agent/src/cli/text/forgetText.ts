@@ -85,9 +85,17 @@ export function replacementHostAdvice(members: readonly MemberReport[], self: st
   return `To add a replacement, run "hedgerow up" ${whereText}, which prints the line for the new host.`;
 }
 
-/** The result of `--now` for a member that was forgotten earlier. */
-export function holdDownEndedText(report: ForgetReport): string {
-  return `${memberLabel(report)} is forgotten, and its addresses can be reused.`;
+/** The result of `--now` for a member that was forgotten earlier. `named` are the ids of all members in the command. */
+export function holdDownEndedText(report: ForgetReport, named: readonly string[]): string {
+  const missing = report.heldDownFor?.filter(({ member }) => !named.includes(member)) ?? [];
+  if (missing.length === 0)
+    return `${memberLabel(report)} is forgotten, and its addresses can be reused.`;
+  const names = formatList(missing.map(nameOrId));
+  const commands = missing.map(({ command }) => command).join('; ');
+  return [
+    `${memberLabel(report)} is forgotten, but only its pinned blocks can be reused yet. It was force-forgotten together with ${names}, which may have some of its other addresses.`,
+    `If ${names} will never boot again either, reuse them now with: ${commands}`,
+  ].join('\n');
 }
 
 /** A member's name with the start of its id, because a replacement can have the same name. */

@@ -3,6 +3,7 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import {
   alarmsOf,
+  awaitedConfirmations,
   knownDurableCount,
   mayChangeDurable,
   previewForget,
@@ -41,6 +42,7 @@ import type { ForgottenEvent, Parts } from '../runtime/parts.ts';
 import { durablePools } from '../runtime/poolKinds.ts';
 import { reportedSize } from '../status/mapReport.ts';
 import { queryKind } from '../status/memberKind.ts';
+import { releasePinsCommand } from '../status/offline.ts';
 import { msSinceContact, namedMember } from '../status/peers.ts';
 import { commandLineName, removalReport } from '../status/recovery.ts';
 import { type StatusSources, statusOf, withMemberNames } from '../status/reports.ts';
@@ -229,12 +231,27 @@ function forgetReport(parts: DepartureDeps, member: MemberId): ForgetReport {
     ...(durableCount > 0 && { durable: durableCount }),
     ...(durableCount > 0 && { keepsDurable: true }),
     ...(pins && { pinnedBlocks: pins.blocks.length }),
+    ...heldDownForField(parts, member),
     restMs: shell.state.tuning.forgetRestMs,
     state: outcome ?? (isRequested ? 'running' : 'none'),
     ...(finalEvent?.hasRestarted && { hasRestarted: true }),
     ...(message === undefined ? {} : { message: withMemberNames(parts, message) }),
     ...(finalEvent?.heir === undefined ? {} : { heir: namedMember(env, finalEvent.heir) }),
   };
+}
+
+function heldDownForField(
+  parts: DepartureDeps,
+  member: MemberId,
+): Pick<ForgetReport, 'heldDownFor'> {
+  const { shell, env } = parts;
+  // A checkpoint drops the origin of each prefix, so further confirmations would free none of this member's space.
+  if (env.replica.checkpoint?.base.ended.has(member)) return {};
+  const heldDownFor = awaitedConfirmations(shell.state, env, member).map((each) => ({
+    ...namedMember(env, each),
+    command: releasePinsCommand(parts, each),
+  }));
+  return heldDownFor.length > 0 ? { heldDownFor } : {};
 }
 
 /** How a `forget` ended, or else what it waits for. */
