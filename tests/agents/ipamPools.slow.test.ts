@@ -93,6 +93,16 @@ it('openIpam refuses an edit of `pools` that it cannot apply, and unsets a setti
   expect(must(await a.allocate('laptop', { requested }))).toMatchObject([{ pool: 'vpn' }]);
 });
 
+it('a rollback of `pools` keeps the added space, and restores the earlier settings', async () => {
+  const before = ['vpn=10.218.0.0/24,exclude=10.218.0.2'];
+  const after = ['vpn=10.218.0.0/23,exclude=10.218.0.3', 'six=fd00:8::/64'];
+  await (await found(...before)).close();
+  await (await open('a', { pools: after })).close();
+  const a = await open('a', { pools: before });
+  const laptop = must(await a.allocate('laptop'));
+  expect(laptop).toMatchObject([{ cidr: '10.218.0.3/23' }, { pool: 'six' }]);
+});
+
 it('a refused edit of `pools` applies none of its parts', async () => {
   const [vpn, six] = ['vpn=10.218.0.0/24', 'six=fd00:8::/112'];
   const first = await found(vpn);

@@ -258,6 +258,19 @@ it('a later start applies what was added to `pools` and `ranges`, and neither re
   expect(own(await open('a', edited))).toEqual([first]);
 });
 
+it('a program is rolled back after an edit of `pools`, and forward again, while the pools keep their space', async () => {
+  const narrow = 'pods=10.244.0.0/17,block=24';
+  await (await found(narrow)).close();
+  const tuning = { listenMs: 1 };
+  for (const pools of [[pods, pods6], [narrow], [pods, pods6], [narrow]]) {
+    const a = await open('a', { pools, tuning });
+    expect(must(a.pools()).map(({ cidr }) => cidr)).toEqual(['10.244.0.0/16', 'fd00:244::/112']);
+    await a.close();
+  }
+  const neverHad = ['pods=10.244.0.0/18,block=24'];
+  expect(await tryOpen('a', { pools: neverHad, tuning })).toMatchObject(refused('bad-pool'));
+});
+
 it('a chosen address lies in one range of one pool, and the name gets its other addresses as usual', async () => {
   const ranges = ['10.244.0.0/24', '10.244.1.0/24', 'fd00:244::/120'];
   const a = await open('a', { create: true, pools: [pods, pods6], ranges });

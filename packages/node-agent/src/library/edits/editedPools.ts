@@ -79,8 +79,11 @@ function planEdits(
   const parse = (spec: string): Pool => must(kind.parse(spec));
   const lastPools = lastSpecs.map(parse);
   const names = specs.map((spec) => parse(spec).name);
+  const foundedPools = foundingPools(membership);
+  // An earlier release of the program lacks the pools that were added since, and must still open.
   const omitted = agent
     .pools()
+    .filter(({ name }) => foundedPools.some((each) => each.name === name))
     .filter(({ name, disabled }) => !disabled && !names.includes(name))
     .find(({ name }) => lastPools.some((each) => each.name === name));
   if (omitted !== undefined)
@@ -92,7 +95,7 @@ function planEdits(
   for (const spec of specs.filter((each) => !lastSpecs.includes(each))) {
     const wanted = parse(spec);
     const isSame = ({ name }: Pool): boolean => name === wanted.name;
-    const [last, founded] = [lastPools.find(isSame), foundingPools(membership).find(isSame)];
+    const [last, founded] = [lastPools.find(isSame), foundedPools.find(isSame)];
     const planned = planPoolEdit(agent, kind, { spec, wanted, last, founded });
     if (!planned.ok) return planned;
     steps.push(...planned.value);

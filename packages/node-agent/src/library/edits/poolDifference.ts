@@ -44,7 +44,7 @@ export function planPoolEdit(
   const current = agent.pools().find(({ name }) => name === wanted.name);
   if (current === undefined) return ok([spec]);
   const listed = listedProperties(spec);
-  const check = checkNothingDropped(edit, listed);
+  const check = checkNothingDropped(current, edit, listed);
   if (!check.ok) return check;
   const fixedSettings = splitSettings(spec.split(',').slice(1))
     .filter(({ key }) => fixedKeys.includes(key.toLowerCase()))
@@ -73,15 +73,16 @@ function listedProperties(spec: string): readonly PoolProperty[] {
 }
 
 /**
- * Refuses a narrower prefix, and a setting that has vanished, which an unset variable can cause. Programs often pass `static`
- * only to found a cluster, so that setting stays in effect.
+ * Refuses a narrower prefix, and a setting that has vanished, which an unset variable can cause. A prefix that the pool has had
+ * passes, so that a program can be rolled back. Programs often pass `static` only to found a cluster, so that setting stays in effect.
  */
 function checkNothingDropped(
+  current: PoolReport,
   { wanted, last }: PoolEdit,
   listed: readonly PoolProperty[],
 ): Result<void> {
   if (last === undefined) return ok(undefined);
-  if (!covers(prefixOf(wanted.prefix), prefixOf(last.prefix)))
+  if (!hasHadPrefix(current, wanted) && !covers(prefixOf(wanted.prefix), prefixOf(last.prefix)))
     return refuse(
       'bad-pool',
       `Pool ${wanted.name} can only grow, and ${wanted.prefix} does not contain ${last.prefix}. Write ${last.prefix}, and limit the pool with \`range\`.`,
