@@ -12,7 +12,19 @@ import { readBlocks } from '../tidy/fencedBlocks.ts';
 const cleanup = createCleanup();
 afterEach(() => cleanup.run());
 
-it("the README's program gives three peers a /24 and a /64 each, and the same ones at its next start", async () => {
+/** Runs before the program. It defines a logger that prints only complaints, and a function that prints the long timers that keep Node running. */
+const probes = `import { createHook } from 'node:async_hooks';
+const timers = [];
+createHook({ init: (_, type, __, timer) => type === 'Timeout' && timers.push(timer) }).enable();
+const complain = (_, message) => console.log('logged:', message);
+const log = { debug() {}, info() {}, warn: complain, error: complain };
+function printTimers() {
+  for (const timer of timers)
+    if (timer.hasRef() && !timer._destroyed && timer._idleTimeout > 100) console.log('timer:', timer._idleTimeout);
+}
+`;
+
+it("the README's program gives three peers a /24 and a /64 each, and the same ones at its next start. It blames no peer, and leaves no timer", async () => {
   const home = createHome(cleanup);
   mkdirSync(join(home, 'node_modules'));
   symlinkSync(join(root, 'packages/node-agent'), join(home, 'node_modules/hedgerow'));
@@ -25,10 +37,12 @@ it("the README's program gives three peers a /24 and a /64 each, and the same on
   program = program.replace(/(pools: \[.+?)\]/, `$1, ${ipv6Pool}]`);
   for (const address of program.match(/127\.0\.0\.1:\d+/g) ?? [])
     program = program.replace(`'${address}'`, `"127.0.0.1:${await freePort()}"`);
-  writeFileSync(join(home, 'app.mjs'), program);
+  program = program.replace('...options,', '...options, log,');
+  writeFileSync(join(home, 'app.mjs'), `${probes}${program}\nprintTimers();`);
   const start = async () => {
     const env = { IPAM_SECRET: 'a'.repeat(32) };
     const { stdout } = await mustRun('env', ['-C', home, process.execPath, 'app.mjs'], { env });
+    expect(stdout).not.toMatch(/^timer:|Hedgerow agent/m);
     return stdout.match(/\S+\/\d+/g) ?? [];
   };
 

@@ -182,6 +182,11 @@ export function logLevelFor(fault: DialFault): 'info' | 'warn' {
   return fault === 'refused' || fault === 'no-answer' || fault === 'self' ? 'info' : 'warn';
 }
 
+/** The message for an address in `replicas` that accepts a connection, but no member. */
+export function notJoinedText(where: string): string {
+  return `the listed replica at ${where} has not joined yet. If this lasts, check that no other program has its port.`;
+}
+
 /** The logged reason for blocking a peer whose gossip was rejected. */
 export const rejectedGossipReason =
   'it relayed an update that is malformed or not signed, or it was revoked';

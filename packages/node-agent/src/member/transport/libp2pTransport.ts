@@ -16,6 +16,7 @@ import {
   explainListenFailure,
   logLevelFor,
   nothingToDial,
+  notJoinedText,
   rejectedGossipReason,
 } from './failures.ts';
 import { maxGossipBytes, startGossip } from './gossip.ts';
@@ -339,7 +340,10 @@ export class Libp2pTransport implements Transport {
   }
 
   #reportFault(where: string, { code, message }: Refusal<DialFault>): void {
-    this.#log(logLevelFor(code), message, { where, code });
+    // A listed replica hangs up on members until it has joined, as at every founding.
+    const mayBeJoining = code === 'not-hedgerow' && this.#options.polls !== undefined;
+    if (mayBeJoining) this.#log('info', notJoinedText(where), { where, code });
+    else this.#log(logLevelFor(code), message, { where, code });
     callReportingBugs(() => this.#options.handlers.onDialFault?.(code));
   }
 

@@ -48,15 +48,15 @@ const negotiationTimeoutMs = roundTripsTimeoutMs(4);
 
 /** Creates a libp2p node with gossip, without starting it. */
 export function createNode(options: NodeOptions, gossip: GossipService): Promise<Libp2p<Services>> {
-  return createLibp2p<Services>({
+  return createLibp2p<Services & { withoutOwnRecord: undefined }>({
     ...commonOptions(options),
-    services: { gossip },
+    services: { gossip, withoutOwnRecord },
   }).then(withoutPeerRecords);
 }
 
 /** A node without gossip, which a joining node uses to send its join request. */
 export function createNodeWithoutGossip(options: NodeOptions): Promise<Libp2p> {
-  return createLibp2p({ ...commonOptions(options), services: {} });
+  return createLibp2p({ ...commonOptions(options), services: { withoutOwnRecord } });
 }
 
 /**
@@ -72,6 +72,14 @@ function withoutPeerRecords(node: Libp2p<Services>): Libp2p<Services> {
     tags: new Map(),
   });
   return node;
+}
+
+/**
+ * Keeps libp2p from recording this node's own addresses, which nothing here reads. It would do so a second after a listener
+ * opens or closes, and no option cancels that timer, so it would keep the program running after `stop`.
+ */
+function withoutOwnRecord({ addressManager }: { readonly addressManager: object }): undefined {
+  Object.assign(addressManager, { _updatePeerStoreAddresses: () => {} });
 }
 
 /**
