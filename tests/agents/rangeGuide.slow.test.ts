@@ -1,4 +1,4 @@
-// Runs the vitest test that the simulator guide shows, against the build.
+// Runs the vitest test that the library guide shows, against the build.
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
@@ -17,7 +17,9 @@ it("the guide's test of a program with real peers passes as printed", async () =
   mkdirSync(join(home, 'node_modules'));
   symlinkSync(join(root, 'packages/node-agent'), join(home, 'node_modules/hedgerow'));
   symlinkSync(vitest, join(home, 'node_modules/vitest'));
-  const block = readBlocks('docs/how-to/simulator.md').find(({ language }) => language === 'js');
+  const block = readBlocks('docs/how-to/library.md').find(({ lines }) =>
+    lines.join().includes('vitest'),
+  );
   writeFileSync(join(home, 'routes.test.js'), block?.lines.join('\n') ?? '');
   // An installed package lies in node_modules, which vitest leaves to Node.js. A link does not.
   const config = 'export default { test: { server: { deps: { external: [/packages/] } } } };';

@@ -30,7 +30,7 @@ function examplesOf(page: string): readonly string[] {
   return Array.from(blocks, ([, block = '']) => block);
 }
 
-const [rangesExample = '', moreRanges = '', example = '', ...laterExamples] =
+const [rangesExample = '', moreRanges = '', _vitestExample, example = '', ...laterExamples] =
   examplesOf('docs/how-to/library.md');
 const [unitTest = ''] = examplesOf('docs/reference/library.md');
 
