@@ -42,7 +42,7 @@ it('a peer without ranges stays a guardian while it is off', async () => {
   expect(guardiansOf(a)).toContain(proxy.id);
 });
 
-it('peers(), pools() and the metrics show a proxy, a stopped peer and a full pool', async () => {
+it('peers(), pools() and the metrics show a proxy, a stopped peer, a removed one and a full pool', async () => {
   const pools = [`${fourRanges},static=10.244.3.0/24`, 'six=fd00::/48,block=64'];
   const http = `127.0.0.1:${await freePort()}`;
   const a = await open('a', { create: true, pools, http });
@@ -58,8 +58,8 @@ it('peers(), pools() and the metrics show a proxy, a stopped peer and a full poo
     proxy: { id: proxy.id, value: { key: 'k' }, ranges: [], isReachable: true },
   });
   const use = [
-    { name: 'pods', cidr: '10.244.0.0/22', used: 3, free: 0 },
-    { name: 'six', cidr: 'fd00::/48', used: 2, free: 65_534 },
+    { name: 'pods', cidr: '10.244.0.0/22', used: 3, free: 0, removedPeers: [] },
+    { name: 'six', cidr: 'fd00::/48', used: 2, free: 65_534, removedPeers: [] },
   ];
   expect(must(a.pools())).toEqual(use);
   const metrics = await (await fetch(`http://${http}/metrics`)).text();
@@ -67,7 +67,12 @@ it('peers(), pools() and the metrics show a proxy, a stopped peer and a full poo
   expect(metrics).toContain('hedgerow_pool_capacity_addresses{pool="pods"} 768\n');
   must(await a.remove(b.id));
   expect(must(a.peers()).map(({ name }) => name)).not.toContain('b');
-  expect(must(a.pools())).toEqual(use);
+  const removedPeers = ofB.map((cidr) => [{ id: b.id, name: 'b', ranges: [cidr] }]);
+  expect(must(a.pools())).toEqual(
+    use.map((pool, at) => ({ ...pool, removedPeers: removedPeers[at] })),
+  );
+  must(await a.remove(b.id, { now: true }));
+  expect(must(a.pools())).toMatchObject([{ removedPeers: [] }, { removedPeers: [] }]);
 });
 
 it('a reinstalled host keeps its ranges twice, while another peer asks for them', async () => {

@@ -116,6 +116,7 @@ export type {
   RangeScope,
   Ranges,
   RangesOptions,
+  RemovedPeer,
 } from './contract/ranges.ts';
 export type {
   BlockUse,

@@ -3,21 +3,23 @@
  *
  * Guarantee: a change is on disk before its call returns.
  */
-import { ok, type Result, refuse } from '@hedgerow/core';
+import { must, ok, type Result, refuse } from '@hedgerow/core';
 import {
   type Address,
   contains,
   formatAddress,
   formatPrefix,
   type Prefix,
+  parseAddress,
 } from '@hedgerow/core/address';
 import { blockOf, bookPool, ipEntry, reservedReason } from '@hedgerow/core/internal/book';
 import type { Piece } from '@hedgerow/core/internal/cluster';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import * as z from 'zod';
 import type { RangeAllocation } from '../contract/ranges.ts';
-import { addressesFromCursor } from '../member/addresses/addressOrder.ts';
 import type { Store } from '../member/store/index.ts';
+import { spansFromCursor } from './addressOrder.ts';
+import { TakenAddresses } from './takenAddresses.ts';
 
 type Notes = Pick<Store, 'note' | 'notes' | 'putNotes'>;
 
@@ -49,6 +51,7 @@ export class Allocations {
   readonly #notes: Notes;
   readonly #byAddress = new Map<string, RangeAllocation>();
   readonly #byName = new Map<string, readonly RangeAllocation[]>();
+  readonly #taken = new TakenAddresses();
   #isUnverified = false;
 
   private constructor(notes: Notes) {
@@ -99,6 +102,10 @@ export class Allocations {
     return this.#byAddress.get(address);
   }
 
+  find(name: string, pool: Pool): RangeAllocation | undefined {
+    return this.#ofName(name).find((each) => each.pool === pool.name);
+  }
+
   list(): readonly RangeAllocation[] {
     return [...this.#byAddress.values()];
   }
@@ -146,22 +153,23 @@ export class Allocations {
 
   /**
    * Selects the sources for `allocate` from a pool and its fallbacks. These are the ones in which the name has an address, or
-   * else the first with room. The source of `requested` is always among them.
+   * else the first enabled one with room. The source of `requested` is always among them. There are none if all are disabled.
    */
   selectSources(
     name: string,
     chain: readonly PoolRanges[],
     requested?: Address,
   ): readonly PoolRanges[] {
-    if (chain.length === 1) return chain;
     const used = chain.filter(
       ({ pool, ranges }) =>
-        this.#find(name, pool) !== undefined ||
+        this.find(name, pool) !== undefined ||
         ranges.some((range) => requested !== undefined && contains(range, requested)),
     );
     if (used.length > 0) return used;
-    const withRoom = chain.find((source) => this.#choose(name, source).ok);
-    return withRoom === undefined ? chain : [withRoom];
+    const enabled = chain.filter(({ pool }) => !pool.disabled);
+    if (enabled.length <= 1) return enabled;
+    const withRoom = enabled.find((source) => this.#choose(name, source).ok);
+    return withRoom === undefined ? enabled : [withRoom];
   }
 
   /** Releases the name's addresses, and returns them. Codes: `storage-...`. */
@@ -192,11 +200,13 @@ export class Allocations {
   /** Freezes the allocation, because callers get the same object. */
   #remember(allocation: RangeAllocation): void {
     this.#byAddress.set(allocation.address, Object.freeze(allocation));
+    this.#taken.add(must(parseAddress(allocation.address)));
     this.#byName.set(allocation.name, [...this.#ofName(allocation.name), allocation]);
   }
 
   #forget({ name, address }: RangeAllocation): void {
     this.#byAddress.delete(address);
+    this.#taken.delete(must(parseAddress(address)));
     const remaining = this.#ofName(name).filter((each) => each.address !== address);
     if (remaining.length === 0) this.#byName.delete(name);
     else this.#byName.set(name, remaining);
@@ -206,13 +216,9 @@ export class Allocations {
     return this.#byName.get(name) ?? [];
   }
 
-  #find(name: string, pool: Pool): RangeAllocation | undefined {
-    return this.#ofName(name).find((each) => each.pool === pool.name);
-  }
-
   #choose(name: string, source: PoolRanges): Result<RangeAllocation> {
     const { pool, ranges } = source;
-    const existing = this.#find(name, pool);
+    const existing = this.find(name, pool);
     if (existing !== undefined) {
       if (ranges.map(formatPrefix).includes(existing.range)) return ok(existing);
       return refuse(
@@ -220,6 +226,11 @@ export class Allocations {
         `"${name}" has ${existing.address}, which is outside \`ranges\`. Call release() first.`,
       );
     }
+    if (pool.disabled)
+      return refuse(
+        'no-space',
+        `Pool ${pool.name} is disabled, so it has no address for a new name. Use another pool, or call setPool('${pool.name}=${pool.prefix},disabled=false').`,
+      );
     if (this.#isUnverified)
       return refuse(
         'restored',
@@ -227,9 +238,8 @@ export class Allocations {
       );
     const cursor = this.#notes.note(cursorNotePrefix + pool.name);
     if (!cursor.ok) return cursor;
-    for (const address of addressesFromCursor(pool, ranges, cursor.value))
-      if (!this.#byAddress.has(formatAddress(address)))
-        return ok(toAllocation(name, pool, address));
+    const free = this.#taken.firstFree(spansFromCursor(pool, ranges, cursor.value));
+    if (free !== undefined) return ok(toAllocation(name, pool, free));
     return refuse(
       'no-space',
       `This peer has no free address in its ranges of pool ${pool.name}. Call requestRange() for another range.`,
@@ -238,7 +248,7 @@ export class Allocations {
 
   #chooseExactly(name: string, pool: Pool, address: Address): Result<RangeAllocation> {
     const text = formatAddress(address);
-    const existing = this.#find(name, pool);
+    const existing = this.find(name, pool);
     if (existing?.address === text) return ok(existing);
     if (existing !== undefined)
       return refuse('held', `"${name}" already has ${existing.address}. Call release() first.`);

@@ -1,6 +1,8 @@
 /** Describes the peers and the pools for the program, from this peer's own knowledge. */
+import { comparePrefix, prefixOf } from '@hedgerow/core/address';
+import { departedPins } from '@hedgerow/core/internal/cluster';
 import { countRanges, listRanges } from '@hedgerow/core/internal/ranges';
-import type { PeerReport, RangePoolUse } from '../contract/ranges.ts';
+import type { PeerReport, RangePoolUse, RemovedPeer } from '../contract/ranges.ts';
 import { rangePools } from '../member/runtime/poolKinds.ts';
 import { isUnconnectedByDesign } from '../member/status/peers.ts';
 import { describePeer } from './list.ts';
@@ -22,10 +24,25 @@ export function describePeers(peer: Peer): readonly PeerReport[] {
 }
 
 /** Implements `Ranges.pools`. */
-export function describePools({ ranges }: Peer): readonly RangePoolUse[] {
+export function describePools(peer: Peer): readonly RangePoolUse[] {
+  const { ranges } = peer;
   return rangePools(ranges.node).map((pool) => ({
     name: pool.name,
     cidr: pool.prefix,
     ...countRanges(ranges, pool),
+    removedPeers: describeRemovedPeers(peer, pool.name),
   }));
+}
+
+function describeRemovedPeers(peer: Peer, pool: string): readonly RemovedPeer[] {
+  return departedPins(peer.ranges.node.env)
+    .map(({ member, blocks }) => ({
+      id: member,
+      name: describePeer(peer, member).name,
+      ranges: blocks
+        .filter((block) => block.pool === pool)
+        .map(({ prefix }) => prefix)
+        .sort((a, b) => comparePrefix(prefixOf(a), prefixOf(b))),
+    }))
+    .filter(({ ranges }) => ranges.length > 0);
 }
