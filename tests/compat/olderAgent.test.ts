@@ -13,7 +13,7 @@ const cleanup = createCleanup();
 afterEach(() => cleanup.run());
 
 async function lastAgent(changed: Record<string, unknown> = {}) {
-  const recording = recordingOf('0.7.0');
+  const recording = recordingOf('0.8.0');
   const [node] = recording.nodes;
   const home = createHome(cleanup);
   const { stateDir, runDir } = restoreNode(recording, node, home, currentBootId());

@@ -12,7 +12,7 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 const cache = join(root, '.cache');
 
 /** The last release. Tests upgrade from it, and go back to it. */
-export const lastRelease = 'dad53a79';
+export const lastRelease = '1c030b0b';
 
 /** A release as its own `npm run build` leaves it. */
 export interface ReleaseBuild {
