@@ -1,7 +1,6 @@
 // Tests the sizes of ranges, the choice of ranges and addresses, values, and changes of pools, with real peers.
-import { createAgent, joinCluster, must, type Ranges } from '@hedgerow/node-agent';
-import { expect, it, onTestFinished, vi } from 'vitest';
-import type { OwnRanges } from '../../packages/node-agent/src/ranges/ownRanges.ts';
+import { createAgent, joinCluster, must } from '@hedgerow/node-agent';
+import { expect, it } from 'vitest';
 import {
   listed,
   listen,
@@ -16,7 +15,7 @@ import {
 import { until } from '../support/until.ts';
 import { warningsIn } from '../support/warnings.ts';
 
-const { dirOf, tryOpen, open, found, add, warned } = useRangePeers();
+const { dirOf, tryOpen, open, found, add } = useRangePeers();
 const large6 = 'pods6=fd00:244::/48,block=64';
 
 it('peers get a /22 and a /64 each, allocate in them, report on them, and learn that such a pool is full', async () => {
@@ -93,41 +92,13 @@ it("a later start announces the cluster's first value before it returns", async 
   expect(isAnnounced || performance.now() - beganMs >= 5_000).toBe(true);
 });
 
-it('a later start confirms the feature level that a value waits for, in case the program closes at once', async () => {
-  const hasLevel = ({ node }: OwnRanges, { id }: Ranges) => node.env.replica.levels.of(id) === 7;
-  const [a, internalsOfA] = await withInternals(() => found(pods));
-  const b = await add('b', a);
-  await add('c', a);
-  await stop(await add('brief', a), a);
-  await stop(b, a);
-  await open('b', { value: 'first' });
-  await expect.poll(() => warned('HEDGEROW_VALUE')).toHaveLength(1);
-  await until('a has confirmed', () => hasLevel(internalsOfA, a));
-  // An agent reviews its level 200 ms after a change. Make that later than the rest of a slow start.
-  const realSetTimeout = setTimeout;
-  const timers = vi
-    .spyOn(globalThis, 'setTimeout')
-    .mockImplementation((run, ms, ...args) =>
-      realSetTimeout(run, ms === 200 ? 2_000 : ms, ...args),
-    );
-  onTestFinished(() => timers.mockRestore());
-  const beganMs = performance.now();
-  const [brief, internals] = await withInternals(() => open('brief'));
-  // On a busy machine, the start returns without it after 5 s.
-  expect(hasLevel(internals, brief) || performance.now() - beganMs >= 5_000).toBe(true);
-  await until('a sees the value', () => must(a.list()).some(({ peer }) => peer.value));
-});
-
-it('a value waits until every peer has confirmed the feature level, and then changes with each start', async () => {
+it('a value does not wait for a peer that is off, and changes with each start', async () => {
   const a = await found(pods);
   const [b, c] = [await add('b', a), await add('c', a)];
   const valueOfB = () => must(a.list()).find(({ peer }) => peer.name === 'b')?.peer.value;
   await Promise.all([stop(b, a), stop(c, a)]);
   const first = await open('b', { value: { key: 'one' } });
   expect(must(first.own())[0]?.peer.value).toEqual({ key: 'one' });
-  await expect.poll(() => warned('HEDGEROW_VALUE')).toEqual([expect.stringContaining('Start c,')]);
-  expect(valueOfB()).toBe(undefined);
-  await open('c');
   await expect.poll(valueOfB).toEqual({ key: 'one' });
 
   const changes = must(a.watch());

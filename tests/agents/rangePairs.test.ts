@@ -14,7 +14,7 @@ import {
   withInternals,
 } from '../support/rangePeers.ts';
 
-const { dirOf, tryOpen, open, found, add, warned } = useRangePeers();
+const { dirOf, tryOpen, open, found, add } = useRangePeers();
 
 it('a peer leaves only once it has no allocations, and its range then goes to another', async () => {
   const a = await found('pods=10.244.0.0/23,block=24');
@@ -35,7 +35,6 @@ it('a peer leaves only once it has no allocations, and its range then goes to an
   expect(b.own()).toMatchObject(refused('left'));
   expect(await b.allocate('web')).toMatchObject(refused('left'));
   expect(await a.requestRange(patiently)).toMatchObject({ value: [{ cidr }] });
-  expect(warned('HEDGEROW_VALUE')).toEqual([]);
 });
 
 it('a stopped peer keeps its range until remove() declares it destroyed, which needs `force` for one of two', async () => {

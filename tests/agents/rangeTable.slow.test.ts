@@ -1,9 +1,15 @@
 // Hosts and peers of `openRanges` in one cluster: each sees which member has which range, or the mix is refused.
 import { existsSync } from 'node:fs';
-import { type Agent, createAgent, initCluster, joinCluster, must } from '@hedgerow/node-agent';
-import { afterEach, expect, it, vi } from 'vitest';
+import {
+  type Agent,
+  createAgent,
+  initCluster,
+  joinCluster,
+  must,
+  openIpam,
+} from '@hedgerow/node-agent';
+import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { runCommand } from '../../packages/node-agent/src/cli/testCli.ts';
-import * as nodeRoutes from '../../packages/node-agent/src/member/status/nodeRoutes.ts';
 import * as mixedKinds from '../../packages/node-agent/src/ranges/mixedKinds.ts';
 import { fastTuning } from '../support/embedded.ts';
 import { listed, listen, own, pods, refused, useRangePeers } from '../support/rangePeers.ts';
@@ -81,18 +87,16 @@ it('a host with more ranges than it can announce is reported on both sides', asy
   }
 });
 
-it('a peer warns of a host that announces no ranges, until that host is upgraded', async () => {
+it('a peer warns of a replica that serves containers, until it runs as a host', async () => {
   const a = await found(pods);
-  must(await joinHost(a.agent));
-  // An empty CBOR map: the reply of release 0.7.0 lacks `keepsRanges` too.
-  const oldReply = vi.spyOn(nodeRoutes, 'encodeOwnRoutes').mockReturnValue(Uint8Array.of(0xa0));
-  const host = await startHost();
+  const place = { stateDir: dirOf('h'), runDir: dirOf('run'), name: 'h', listen };
+  const replica = must(await openIpam({ ...place, join: must(a.agent.createToken()) }));
+  onTestFinished(async () => void (await replica.close()));
   expect(await until('the warning', () => notice(a.agent, 'mixed-kinds'))).toMatchObject({
     cause: 'hosts',
     args: { members: ['h'] },
   });
-  await host.stop();
-  oldReply.mockRestore();
+  await replica.close();
   await startHost();
   await until('the warning ends', () => notice(a.agent, 'mixed-kinds') === undefined);
 });

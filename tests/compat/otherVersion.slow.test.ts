@@ -32,14 +32,14 @@ afterEach(async () => {
   await cleanup.run();
 });
 
-/** Replaces the member's agent with one of protocol version 15, which dials `sponsor` and cannot be dialled itself. */
+/** Replaces the member's agent with one of protocol version 16, which dials `sponsor` and cannot be dialled itself. */
 async function downgrade(member: Agent, { stateDir }: AgentOptions, sponsor: Agent) {
   const { psk, dial } = must(decodeToken(must(sponsor.createToken())));
   await member.stop();
   const { key, store } = must(openState(stateDir));
   const { genesis, network } = store.identity;
   store.close();
-  const versions = [{ ...directProtocolVersions[0], version: 15 }] as const;
+  const versions = [{ ...directProtocolVersions[0], version: 16 }] as const;
   const old = await startPeer(1, { key, psk, genesis, network, versions, bootstrap: dial });
   await until('the sponsor knows that the member runs', () =>
     must(sponsor.aboutForget(key.member)).preview?.obstacle?.includes('cannot connect'),
@@ -47,17 +47,17 @@ async function downgrade(member: Agent, { stateDir }: AgentOptions, sponsor: Age
   return old;
 }
 
-it('a joining agent of 0.6.0 is told to upgrade, and does not use up its token', async () => {
+it('a joining agent of 0.7.0 is told to upgrade, and does not use up its token', async () => {
   const home = createHome(cleanup);
   const [alder] = await embedCluster(cleanup, ['alder'], pools, (name) => quickOptions(home, name));
   const token = must(alder.createToken({ uses: 1 }));
   const { dial, psk, signed, bearer } = must(decodeToken(token));
   const key = createKey();
   const proof = bearer && signBearerProof(signerOf(keyFromSeed(bearer)), key.member);
+  // That release falls back to the join protocol without a feature level.
   const question = {
     network: alder.network,
     invitation: signed,
-    level: 6,
     ...(proof && { proof }),
   };
   const answer = await requestJoin({

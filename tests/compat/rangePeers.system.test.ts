@@ -98,7 +98,7 @@ describe.skipIf(requires({ release: lastRelease }))('peers beside the last relea
     const ranges = [alder.own(), birch.own()];
 
     must(await birch.open(old));
-    // The majority now needs a peer that knows no polls.
+    // The majority now needs a peer of the last release.
     must(await alder.peer.setPool('pods=10.244.0.0/15,static+=10.245.9.0/24'));
     await until('the old release has the change', () => birch.peer.agent.pools()[0]?.static);
     must(await alder.open(old));

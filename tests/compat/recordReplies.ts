@@ -60,6 +60,6 @@ async function namesReply({ tree }: ReleaseBuild): Promise<string> {
   });
   exchange.setMembers([member], () => new Map());
   exchange.publish(new Map([['db', [address]]]), names.projects);
-  const question = Buffer.from(JSON.stringify({ type: 'names', withProjects: true }));
+  const question = Buffer.from(JSON.stringify({ type: 'names' }));
   return Buffer.from(exchange.answer(question, member)).toString('base64');
 }

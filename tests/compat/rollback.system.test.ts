@@ -3,6 +3,7 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { featureLevel } from '@hedgerow/core/internal/membership';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { DrainReport } from '../../packages/node-agent/src/contract/drains.ts';
 import type { AgentProcess } from '../support/agentProcess.ts';
@@ -26,12 +27,11 @@ afterAll(() => cleanup.run());
 
 describe.skipIf(requires({ release: lastRelease }))('a downgrade', { timeout: 1_200_000 }, () => {
   it("is possible because this build's feature level does not exceed the last release's", async () => {
-    const levelIn = (tree: string): number => {
-      const source = readFileSync(join(tree, 'packages/core/src/membership/levels.ts'), 'utf8');
-      return Number(/const featureLevel = (\d+)/.exec(source)?.[1]);
-    };
     const { tree } = await releaseBuild(lastRelease);
-    expect(levelIn(join(import.meta.dirname, '../..'))).toBeLessThanOrEqual(levelIn(tree));
+    const source = readFileSync(join(tree, 'packages/core/src/membership/levels.ts'), 'utf8');
+    expect(featureLevel).toBeLessThanOrEqual(
+      Number(/const highestLevel = (\d+)/.exec(source)?.[1]),
+    );
   });
 
   it('works node by node, also during a drain, and keeps every address', async () => {

@@ -229,7 +229,7 @@ describe.each(openable)('the stored state of release $release', (recording) => {
 
   const { encrypted, notes, rangePeers, backup } = recording;
   if (encrypted !== undefined)
-    it('keeps the rows, the feature level and the tunnel keys of a node that encrypts', () => {
+    it('keeps the rows and the tunnel keys of a node that encrypts', () => {
       const [untouched, stateDir] = [createHome(cleanup), createHome(cleanup)];
       for (const dir of [untouched, stateDir]) unpackTree(encrypted.state, dir);
       const { store, key } = must(openState(stateDir));
@@ -244,7 +244,6 @@ describe.each(openable)('the stored state of release $release', (recording) => {
       for (const [member, tunnelKey] of Object.entries(encrypted.tunnelKeys))
         expect(replica.members.get(member)).toMatchObject({ tunnelKey });
       expect(tunnelKeyOf(key, network).publicKey).toBe(encrypted.tunnelKeys[key.member]);
-      expect(replica.levels.needed).toBe(6);
       store.close();
       const { rows, version } = contentsIn(stateDir);
       expect(rows).toMatchObject(contentsIn(untouched).rows);

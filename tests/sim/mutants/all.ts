@@ -7,7 +7,6 @@ import { coalescingMutants } from './coalescing.ts';
 import { copyMutants } from './copies.ts';
 import { drains } from './drains.ts';
 import { durable } from './durable.ts';
-import { encryption } from './encryption.ts';
 import { estates } from './estates.ts';
 import { fenceMutants } from './fencing.ts';
 import { floorMutants } from './floors.ts';
@@ -80,5 +79,4 @@ export const mutants: readonly Mutant[] = [
   ...durable,
   ...unguardedMutants,
   ...copyMutants,
-  ...encryption,
 ];

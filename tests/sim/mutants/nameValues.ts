@@ -85,12 +85,4 @@ export const nameValues: readonly Mutant[] = [
     'value === undefined ? 1 : 2',
     '1',
   ),
-  killedByScript(
-    'stores no revision',
-    'valueRevisionTooEarly',
-    'older replicas receive revisions',
-    'nameLog/execute.ts',
-    'allReadValues?.()',
-    'true',
-  ),
 ];

@@ -16,7 +16,7 @@ const pools = [
   { name: 'default', prefix: '10.32.0.0/25', blockLength: 30, subnet: 'pool' as const },
 ];
 
-type Overrides = Pick<ClusterOptions, 'checkpoints' | 'featureLevels'>;
+type Overrides = Pick<ClusterOptions, 'checkpoints'>;
 
 /** Nodes that pin one block each. `edge` is the last. */
 function setUp(
@@ -219,12 +219,6 @@ function pinnedInPartition(sim: Simulator): string | undefined {
   return checkLateBoot(cluster, edge);
 }
 
-/** No node pins while an older agent is a member. */
-function pinnedBesideOlder(sim: Simulator): string | undefined {
-  const { cluster } = setUp(sim, 3, { featureLevels: [4, 5, 5] });
-  return cluster.nodes.some((node) => pinsOf(node).length > 0) ? 'a node pins a block' : undefined;
-}
-
 /** A node adds an offline block that it cannot pin, because its peer's answers are lost. It then boots alone. */
 function pinnedInPart(sim: Simulator): string | undefined {
   const { cluster, edge } = setUp(sim, 2);
@@ -338,5 +332,4 @@ export const pinSituations = {
   pinnedAndRetired,
   pinsEndedLater,
   pinnedInPartition,
-  pinnedBesideOlder,
 };

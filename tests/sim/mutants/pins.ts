@@ -65,14 +65,6 @@ export const pins: readonly Mutant[] = [
     'poll.isComplete = true;',
   ),
   situationMutant(
-    'pinnedBesideOlder',
-    'pinBesideOlder',
-    'a node pins blocks although an older agent would reuse them',
-    pinningFile,
-    'if (latest === undefined && membersWithoutPinSupport(turn).length > 0) return;',
-    '',
-  ),
-  situationMutant(
     'pinnedThroughHeirs',
     'pinWithTimer',
     'an inherited pinned block keeps a hold-down timer, for which `leave` waits',

@@ -58,13 +58,12 @@ it.each([
   },
 );
 
-it('the name log stores no revision until the first name has a value', () => {
+it('the name log gives each new name the next revision, with or without a value', () => {
   const { a, allocate } = cluster(1);
   allocate(a, 'early');
-  expect(a.log?.table.revision).toBe(0);
   allocate(a, 'valued', { value: '1' });
   allocate(a, 'late');
-  expect(a.log?.table.list('vpn').map(({ revision }) => revision)).toEqual([undefined, 1, 2]);
+  expect(a.log?.table.list('vpn').map(({ revision }) => revision)).toEqual([1, 2, 3]);
 });
 
 it('the name log updates a name in a pool that has reached its name limit', () => {
@@ -78,11 +77,11 @@ it('the name log updates a name in a pool that has reached its name limit', () =
       newName: 'new',
       poolCount: 1,
       moves,
-      ifRevision: 0,
+      ifRevision: 1,
     }),
   ).toEqual({
     ok: true,
-    value: [{ ...moves[0], name: 'new', revision: 1 }],
+    value: [{ ...moves[0], name: 'new', revision: 2 }],
   });
 });
 

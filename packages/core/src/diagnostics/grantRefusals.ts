@@ -98,7 +98,7 @@ export const grantRefusals: Catalogue<GrantRefusalArguments> = {
       'requester-removed': () => 'the requester was forgotten or has left',
       // "This host" means the requester: an agent that is too old for migrations shows this text in its own status.
       'fence-unconfirmed': () =>
-        'the pool is being migrated, and this host has not confirmed the fence; if that lasts, upgrade its agent',
+        'the pool is being migrated, and this host has not confirmed the fence',
       rereading: () => 'the donor is reading its state again',
       unaccepted: () =>
         'the requester has not accepted an earlier grant; if that lasts, run `hedgerow doctor` on it',

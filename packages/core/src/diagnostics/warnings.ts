@@ -263,8 +263,7 @@ export const warningsIn = (say: Terms): Catalogue<WarningArguments, Wording> => 
     messages: {
       hosts: ({ members }) => ({
         message: `list() and watch() omit these hosts, which announce no ranges, so routes miss them: ${joinNames(members)}`,
-        remedy:
-          'Upgrade Hedgerow there. A program that feeds the plugin must use createAgent, and not openIpam',
+        remedy: 'Use createAgent, and not openIpam, in a program that feeds the plugin',
       }),
       pool: ({ members, pool }) => ({
         message: `pool ${pool} gives hosts no ranges, so list() and watch() omit the blocks of these hosts in it, and routes miss them: ${joinNames(members)}`,

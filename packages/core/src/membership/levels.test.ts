@@ -3,9 +3,10 @@ import { fakeSigner, fakeVerify } from '../crypto/fakeSigner.ts';
 import { signAddition, signProperties } from '../entries/clusterEntry.ts';
 import { checkEntry } from '../entries/entryShape.ts';
 import { signRegister } from '../entries/idsAndSignatures.ts';
+import type { SignedEntry } from '../entries/types.ts';
 import { poolProperties } from '../pool/table.ts';
 import type { Pool, Properties } from '../pool/types.ts';
-import { FeatureLevels, featureLevel, levelOfEntry, signLevel } from './levels.ts';
+import { FeatureLevels, featureLevel, highestLevel, signLevel } from './levels.ts';
 
 const network = `sha256:${'0'.repeat(64)}` as const;
 const [alder, birch] = [fakeSigner('alder'), fakeSigner('birch')];
@@ -17,6 +18,11 @@ const set = (properties: object) =>
     sequence: 1,
     properties: properties as Properties,
   });
+function levelOfEntry(entry: SignedEntry): number {
+  const levels = new FeatureLevels([], fakeVerify);
+  levels.add(entry);
+  return levels.needed;
+}
 
 describe('feature levels', () => {
   it('are the highest level that each member has itself signed', () => {
@@ -29,6 +35,15 @@ describe('feature levels', () => {
       levels.add(entry);
     }
     expect([levels.of(alder.member), levels.of(birch.member), levels.needed]).toEqual([2, 0, 0]);
+  });
+
+  it("rise to the highest level on a member's own announcement, but not on a forged one, and never above it", () => {
+    const levels = new FeatureLevels([pool], fakeVerify);
+    levels.add(signLevel(alder, network, 5));
+    levels.add(signLevel({ member: birch.member, sign: alder.sign }, network, highestLevel));
+    expect(levels.wanted).toBe(featureLevel);
+    levels.add(signLevel(birch, network, highestLevel + 1));
+    expect([levels.wanted, levels.needed]).toEqual([highestLevel, 0]);
   });
 
   it('require level 5 for a change to the pool property `isolated`, even one that unsets it', () => {
@@ -44,7 +59,7 @@ describe('feature levels', () => {
   });
 
   it('that known pool properties need are supported by this agent, and an unknown property needs a higher one', () => {
-    expect(poolProperties.filter(({ level }) => level > featureLevel)).toEqual([]);
-    expect(levelOfEntry(set({ quota: 50, later: null }))).toBeGreaterThan(featureLevel);
+    expect(poolProperties.filter(({ level }) => level > highestLevel)).toEqual([]);
+    expect(levelOfEntry(set({ quota: 50, later: null }))).toBeGreaterThan(highestLevel);
   });
 });

@@ -28,11 +28,10 @@ export function executeBatches(replica: Replica, { batches, recentKeys }: Leader
   if (batches.size === 0) return [];
   const index = replica.storage.head.at.index + 1;
   const draft = new Draft(replica.storage.table, index);
-  const { pools, allReadValues } = replica.view;
+  const { pools } = replica.view;
   const workspace = {
     draft,
     pools,
-    allReadValues,
     limit: replica.sizes.names,
     isSuspensionDue: isSuspensionDue(replica),
   };

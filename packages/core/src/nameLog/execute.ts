@@ -71,14 +71,12 @@ function refuseConflictingValue(
 
 /** The value and the revision of a new binding. A name that has an address in another pool keeps both. */
 function valueAndRevision(
-  { draft, allReadValues }: CommandWorkspace,
+  { draft }: CommandWorkspace,
   { name, value }: NameRequest,
 ): Pick<NameBinding, 'value' | 'revision'> {
   const [current] = draft.rowsOf(name);
   if (current) return { value: current.value, revision: current.revision };
-  // The sender of a value has checked the members' feature levels.
-  const hasRevisions = draft.revision > 0 || value !== undefined || allReadValues?.();
-  return hasRevisions ? { value, revision: ++draft.revision } : {};
+  return { value, revision: ++draft.revision };
 }
 
 function existingBinding(

@@ -123,8 +123,6 @@ export interface NameLogView {
   readonly pools: ReadonlyMap<string, BookPool>;
   /** True if the first owner of a `durable=only` pool has departed. The table may have been lost with that member. */
   readonly isCreatorGone: boolean;
-  /** Returns true if every member can read values and revisions. Default: false. */
-  readonly allReadValues?: () => boolean;
   /** True while this node wants to leave. */
   readonly isLeaving: boolean;
   /** True if the store may be a copy or a backup. The replica then votes only after its peers have confirmed it. */

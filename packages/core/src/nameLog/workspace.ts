@@ -4,7 +4,7 @@ import type { AddressText } from '../address/types.ts';
 import type { BookPool } from '../book/types.ts';
 import { ok, type Result, refuse } from '../result.ts';
 import type { Draft } from './draft.ts';
-import type { NameBinding, NameLogView, NameRefusal } from './types.ts';
+import type { NameBinding, NameRefusal } from './types.ts';
 
 /** The draft entry that commands change, and the pool settings that they must respect. */
 export interface CommandWorkspace {
@@ -12,7 +12,6 @@ export interface CommandWorkspace {
   readonly pools: ReadonlyMap<string, BookPool>;
   /** The most names in one pool. */
   readonly limit: number;
-  readonly allReadValues?: NameLogView['allReadValues'];
   /** True if a replica is about to suspend automatic allocation. No call may overtake that. */
   readonly isSuspensionDue?: boolean;
 }

@@ -103,6 +103,6 @@ export interface MemberMethods {
   changeKey(options: { isEnd?: boolean; isForced?: boolean }): Result<KeyChangeReport>;
   /** Rotates the pre-shared key. This overload takes the options as positional arguments. */
   changeKey(isEnd?: boolean, isForced?: boolean): Result<KeyChangeReport>;
-  /** Publishes encoded entries that an authority signed. Codes: `entry`, `not-authority`, `revoked`, `storage`, `too-old`, `version-unknown`. */
+  /** Publishes encoded entries that an authority signed. Codes: `entry`, `not-authority`, `revoked`, `storage`. */
   publishMembership(entries: readonly Uint8Array[]): Result<void>;
 }

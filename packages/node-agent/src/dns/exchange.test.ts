@@ -123,7 +123,7 @@ it('nodes exchange Compose projects with their names', async () => {
     replies: expect.any(Number),
   });
   exchange.publish(groupByName([['db', '10.0.1.1']]), projects);
-  const answer = exchange.answer(json({ type: 'names', withProjects: true }), 'birch');
+  const answer = exchange.answer(json({ type: 'names' }), 'birch');
   expect(answer).toEqual(json({ names: [db], projects, copies: [], claims: [] }));
 });
 
@@ -138,7 +138,7 @@ it('a node sends name claims with their age, and the receiver processes each onc
   const goneAt = Date.now() - 600_000;
   const claim = { name: 'db', project: 'blog', members: ['cedar'], wasServed: true, goneAt };
   const sender = (await alderWith([], [claim, { ...claim, name: 'a b' }])).exchange;
-  const reply = sender.answer(json({ type: 'names', withProjects: true }), 'birch');
+  const reply = sender.answer(json({ type: 'names' }), 'birch');
   const { exchange } = await alderWith(JSON.parse(String(reply)));
   expect(exchange.takeClaims()).toEqual([{ ...claim, goneAt: expect.closeTo(goneAt, -5) }]);
   expect(exchange.takeClaims()).toEqual([]);

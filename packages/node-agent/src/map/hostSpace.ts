@@ -31,7 +31,7 @@ export function rangesByHost({ ranges = [], shares }: PoolMap): ReadonlyMap<Memb
   );
 }
 
-/** Lists all ranges of a host. A host that only owns spare space has none, and one of release 0.7.0 announces none. */
+/** Lists all ranges of a host. A host that only owns spare space has none. */
 export function rangesText(host: HostRanges | undefined): string {
   if (host === undefined) return 'no range announced';
   const omitted = host.isIncomplete ? ['maybe more: run "hedgerow status" there'] : [];

@@ -66,7 +66,7 @@ test("a routing or firewall event makes the agent reread only that part of the k
   notify('routing');
   await vi.advanceTimersByTimeAsync(1_000);
   expect(kernel.tables.has('hedgerowabcdef_dns')).toBe(true);
-  expect(new Set(kernel.started)).toEqual(new Set(['nft', 'iptables-save']));
+  expect(new Set(kernel.started)).toEqual(new Set(['nft', 'iptables-save', 'ip6tables-save']));
 });
 
 test("periodic rounds repair the kernel's state without an event, and start few programs", async () => {

@@ -1,6 +1,6 @@
 /**
  * Learns the kinds of the connected members, so that hosts and peers can warn if a peer's `list()` omits hosts. That
- * concerns hosts of release 0.7.0, and clusters that were mixed under that release.
+ * concerns replicas of `openIpam` that serve containers, and clusters that were mixed before 0.8.0.
  */
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { Condition } from '@hedgerow/core/internal/diagnostics';

@@ -3,7 +3,6 @@
  */
 
 import type { Tuning } from '@hedgerow/core/internal/cluster';
-import { featureLevel, rangesLevel } from '@hedgerow/core/internal/membership';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { createYjsReplica, yjsEncoding } from '@hedgerow/core/internal/replica';
 import {
@@ -46,7 +45,7 @@ const seedShareByFeature = {
   yjsReplica: 0.3,
   defaultTimers: 0.3,
   defaultWatermarks: 0.5,
-  olderAgents: 0.25,
+  fittedOfflineBlocks: 0.15,
   forgetAfter: 0.25,
   offlineBlocks: 0.2,
   zones: 0.25,
@@ -58,7 +57,6 @@ const seedShareByFeature = {
   sticky: 0.6,
   earlyOperator: 0.3,
   filledIfSmall: 0.4,
-  fittedOfflineBlocks: 0.15,
 };
 
 /**
@@ -88,7 +86,7 @@ type Feature =
  * of ordinary use, or take effect only after another fault.
  */
 const seedShareByFrequentFault: Faults = {
-  ...{ forget: 0.5, forgetUnsafe: 0.3, rule: 0.5, upgrade: 0.8, join: 0.4, partition: 0.4 },
+  ...{ forget: 0.5, forgetUnsafe: 0.3, rule: 0.5, join: 0.4, partition: 0.4 },
   ...{ moveName: 0.4, migrateVm: 0.4, seek: 0.3, migrate: 0.2, growPool: 0.2, wrongForget: 0.25 },
   ...{ leave: 0.2, churn: 0.25 },
 };
@@ -174,7 +172,7 @@ export function featuresOf(seed: number): readonly string[] {
 }
 
 /**
- * Draws a cluster and 10 minutes of faults. Checkpoints, feature levels, the hold-down probe and the real run-directory
+ * Draws a cluster and 10 minutes of faults. Checkpoints, the hold-down probe and the real run-directory
  * code are always on. It draws only rollbacks and clones that the guardians can tolerate. The same seed may give a
  * different run in another release.
  */
@@ -187,8 +185,6 @@ export function mainMix(seed: number): ReturnType<Preset> {
   const actions = has('forgetAfter')
     ? [{ atMs: 0, name: forgetAfterEvent.name, args: [afterMs] }]
     : [];
-  const olderLevel = featureLevel - 1;
-  const level = has('ranges') ? rangesLevel : featureLevel;
   const options: ClusterOptions = {
     ...(has('ranges')
       ? drawRangeOptions(has('smallPool'), has('dualStack'), random)
@@ -205,7 +201,6 @@ export function mainMix(seed: number): ReturnType<Preset> {
       cordonGuardiansChecker(),
     ],
     checkpoints: { entries: 20, everyMs: Math.round(random.scaled(5_000, 120_000)) },
-    featureLevels: has('olderAgents') ? [olderLevel, featureLevel, olderLevel] : [level],
     countsWaiters: true,
     probesHoldDowns: true,
     founders: has('twoFounders') ? 2 : 1,

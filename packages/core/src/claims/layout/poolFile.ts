@@ -2,7 +2,7 @@
  * `pool.json`: what a plugin must know of a pool. Written by the agent, read by every ADD.
  *
  * `exclude` begins with prefixes that cover whatever `range`, `static` and `disabled` keep from automatic allocation,
- * and `withheld` says how many of them to skip. The plugin of 0.7.0 obeys those three only if `withheld` is present.
+ * and `withheld` says how many of them to skip. The plugin of 0.8.0 obeys those three only if `withheld` is present.
  */
 
 import {

@@ -428,7 +428,7 @@ export type Effect =
   | { readonly type: 'persistOffline'; readonly marks: OfflineMarks }
   /**
    * Durably replaces the stored checkpoint, and stores `update` in the same transaction. Answered by
-   * `checkpointStored`. Occurs only on a node that announces feature level 2.
+   * `checkpointStored`. Occurs only on a node that announces a feature level.
    */
   | { readonly type: 'persistCheckpoint'; readonly bytes: Uint8Array; readonly update?: Update }
   /**

@@ -54,10 +54,9 @@ function isSameSet(one: ReadonlySet<MemberId>, other: ReadonlySet<MemberId>): bo
   return one.size === other.size && [...one].every((member) => other.has(member));
 }
 
-/** Handles the end of a connection. The member may have been switched off, or may return with an earlier release. */
+/** Handles the end of a connection. The member may have been switched off. */
 export function onDrainPeerLost(turn: Turn, member: MemberId): void {
   const { drains } = sliceOf(turn.state, 'leaving');
-  drains?.cooldownAwarePeers.delete(member);
   if (drains?.listed.has(member)) scheduleDrainCheckNow(turn, drains);
 }
 

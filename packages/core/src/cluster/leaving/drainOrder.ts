@@ -60,7 +60,6 @@ export function onDrainOrderMessage(turn: Turn, from: MemberId, message: DrainsM
     if (isValidDrainOrder(state.network, { admissions, verify: env.verify }, order))
       adoptOrder(turn, order, Math.min(leftMs, orderLifetimeMs));
   } else if (isNewer(current, order)) sendOrder(turn, from);
-  slice.drains?.cooldownAwarePeers.add(from);
 }
 
 /** Tells a peer that has sent `hello` of the order in force. */
@@ -99,7 +98,6 @@ function adoptOrder(turn: Turn, order: DrainOrder, leftMs: number): void {
     cordoned: new Set(),
     unresponsive: new Set(),
     staying: 0,
-    cooldownAwarePeers: new Set(),
     checkAtMs: Number.POSITIVE_INFINITY,
     pauseMs: 0,
     handOverAtMs: 0,
@@ -107,7 +105,7 @@ function adoptOrder(turn: Turn, order: DrainOrder, leftMs: number): void {
   };
   slice.drains.order = order;
   slice.drains.lapsesAtMs = lapsesAtMs;
-  // The peer that sent the order gets it too, which tells it that this node understands drains.
+  // The peer that sent the order gets it too, because an agent of 0.8.0 grants this node no cooling block before that.
   for (const peer of connectedPeers(turn)) sendOrder(turn, peer);
   applyDrains(turn);
 }

@@ -1,7 +1,6 @@
 /** A leaving heir passes on the blocks that other members pin, because their hold-down may never end. */
 import { prefixOf } from '../../address/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
-import { pinLevel } from '../../membership/levels.ts';
 import { usableEstate } from '../blocks/index.ts';
 import { blockKey, type Turn } from '../state/index.ts';
 import { queueIntent } from '../writes/index.ts';
@@ -11,12 +10,11 @@ export function grantPinnedBlocks(
   turn: Turn,
   recipientsOf: (pool: string) => readonly MemberId[],
 ): void {
-  const { state, env } = turn;
+  const { state } = turn;
   if (state.pinnedHoldDowns.size === 0) return;
   for (const { pool, prefix } of usableEstate(turn, 'transfer').holdings) {
     if (!state.pinnedHoldDowns.has(blockKey(pool, prefix))) continue;
-    const recipients = recipientsOf(pool).filter((each) => env.replica.levels.of(each) >= pinLevel);
-    const [to] = recipients.sort();
+    const [to] = recipientsOf(pool).toSorted();
     if (to === undefined) continue;
     const { length } = prefixOf(prefix);
     queueIntent(turn, { kind: 'grant', to, pool, length, minLeft: 0, prefix, rest: true });

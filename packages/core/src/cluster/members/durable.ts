@@ -31,10 +31,5 @@ export function durableCountToAnnounce({ state, env }: Turn): MemberBody['durabl
   if (state.inFlight !== undefined || env.nowMs < durableCountAnnounceAtMs(state, env))
     return undefined;
   const estate = estateOf(state);
-  return {
-    count: durableAddressCount(estate),
-    serial: estate.durableSerial ?? 0,
-    // Agents of 0.7.0 conclude from this field that every member can be an heir.
-    isInheritable: true,
-  };
+  return { count: durableAddressCount(estate), serial: estate.durableSerial ?? 0 };
 }

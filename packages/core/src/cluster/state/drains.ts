@@ -16,8 +16,6 @@ export interface DrainState {
   unresponsive: ReadonlySet<MemberId>;
   /** How many current members the order does not name. */
   staying: number;
-  /** The connected peers that have sent a drain order, and so understand `cooldowns`. */
-  readonly cooldownAwarePeers: Set<MemberId>;
   /** When this node next checks which registers need other guardians, and the pause after that. */
   checkAtMs: number;
   pauseMs: number;

@@ -7,7 +7,6 @@
  */
 import { sha256Hex, utf8 } from '../../crypto/bytes.ts';
 import type { MemberId } from '../../crypto/types.ts';
-import { pinLevel } from '../../membership/levels.ts';
 import {
   isFirstStatement,
   isPinStatement,
@@ -55,16 +54,6 @@ function memberListHash(members: readonly MemberId[]): string {
   return sha256Hex(utf8(members.join(' ')));
 }
 
-/** The other members whose agents would not keep a pinned block unused. */
-function membersWithoutPinSupport(node: NodeContext): readonly MemberId[] {
-  const { levels, members } = node.env.replica;
-  // Chosen blocks wait for no single member, so not for the level of one that has never started either.
-  const heirs = possibleHeirs(node).filter(
-    (each) => !node.state.offline?.chosen || members.has(each),
-  );
-  return heirs.filter((member) => levels.of(member) < pinLevel);
-}
-
 /**
  * The blocks that this node's statement should list: first those that its disk pins, then its other offline blocks. A
  * block that a program has chosen stays in the statement even while the disk lacks it, as after a restore.
@@ -105,7 +94,6 @@ export function advancePinning(turn: Turn): void {
   // A peer without ranges repeats that statement, or the others would take it for a newcomer that was refused.
   const seemsNew = state.offline?.isEstablished && latest !== undefined && isFirstStatement(latest);
   if (lacksStatement || seemsNew || !isCurrent) {
-    if (latest === undefined && membersWithoutPinSupport(turn).length > 0) return;
     queueIntent(turn, {
       kind: 'publish',
       entries: [signPins(env.signer, state.network, latest, blocks)],
@@ -157,12 +145,10 @@ function smallestQuorum(state: NodeState): readonly MemberId[] | undefined {
   return count > 0 && others.length >= count ? others.slice(0, count) : undefined;
 }
 
-/** The members that keep this node from pinning its offline blocks: they have not stored the pins, or are too old. */
+/** The members that keep this node from pinning its offline blocks, because they have not stored the pins. */
 export function membersBlockingPins(node: NodeContext): readonly MemberId[] {
   const { member, pinPoll, offline } = node.state;
   if (!offline?.pins || (!offline.awaitsChoice && blocksToPin(node).length === 0)) return [];
-  if (node.env.replica.pins.of(member) === undefined)
-    return membersWithoutPinSupport(node).filter((each) => each !== member);
   if (pinPoll === undefined || pinPoll.isComplete) return [];
   const others = possibleHeirs(node).filter(
     (each) => each !== member && !pinPoll.storedBy.has(each),

@@ -212,9 +212,6 @@ export const faultTable: Readonly<Record<FaultName, FaultShape>> = {
     ),
   ),
   outage: markSpecial(hourlyRateFault(2, 'power fails on many machines, and only some return')),
-  upgrade: markSpecial(
-    hourlyRateFault(60, "an older agent restarts, and announces this build's feature level"),
-  ),
 };
 
 /** The names of all faults. */

@@ -75,7 +75,6 @@ export type FaultName =
   | 'moveName'
   | 'migrateVm'
   | 'outage'
-  | 'upgrade'
   | 'falseProposal'
   | 'voteTwice'
   | 'falseCheckpoint';

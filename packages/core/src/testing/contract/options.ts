@@ -41,7 +41,7 @@ export interface ClusterOptions {
   readonly offlineBlocks?: number;
   /** Makes `offlineBlocks` an upper limit, below which each node keeps as many as its containers need. Default: false. */
   readonly fitsOfflineBlocks?: boolean;
-  /** Makes every node pin its offline blocks. That needs `featureLevels` of 5 or more. Default: false. */
+  /** Makes every node pin its offline blocks. Default: false. */
   readonly pinsBlocks?: boolean;
   /**
    * Nodes make checkpoints, and announce this build's feature level unless `featureLevels` is given. It cannot be

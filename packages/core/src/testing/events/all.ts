@@ -70,12 +70,7 @@ import {
   wipeRunDirEvent,
 } from './operators.ts';
 import { addPoolEvent, growPoolEvent, restrictPoolEvent, setExclusionsEvent } from './pools.ts';
-import {
-  cleanRestartEvent,
-  machineIdChangeEvent,
-  startAloneEvent,
-  upgradeEvent,
-} from './starts.ts';
+import { cleanRestartEvent, machineIdChangeEvent, startAloneEvent } from './starts.ts';
 import {
   clockFreezeEvent,
   clockJumpEvent,
@@ -162,5 +157,4 @@ export const allFaultEvents: readonly FaultEvent[] = [
   falseCheckpoint,
   migrateVmEvent,
   outage,
-  upgradeEvent,
 ];

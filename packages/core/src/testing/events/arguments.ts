@@ -158,7 +158,6 @@ export const argumentsByEvent: Readonly<Record<EventName, readonly DrawnArgument
     skipHoldDownArg,
   ],
   stop: [nodeArg, downtimeArg()],
-  upgrade: [nodeArg, downtimeArg()],
   outage: [
     arg('dying', 0, 2 ** 16 - 1, 'a bit for each machine that never returns'),
     arg('rebooting', 0, 2 ** 16 - 1, 'a bit for each machine that reboots', (random) =>

@@ -1,5 +1,4 @@
 /** The ways in which an operator stops and starts an agent. */
-import { featureLevel } from '../../membership/levels.ts';
 import type { FaultEvent, Machine } from '../contract/index.ts';
 import { defineFault } from './define.ts';
 import { nodeAt } from './pick.ts';
@@ -19,18 +18,6 @@ export const cleanRestartEvent: FaultEvent = defineFault('stop', (cluster, [pick
     cluster.after(downMs, () => node.start());
   });
   return `the agent of ${node.name} is stopped for ${downMs} ms`;
-});
-
-/**
- * An agent restarts after an upgrade. Only its announced feature level changes, because every simulated node runs this
- * build's code.
- */
-export const upgradeEvent: FaultEvent = defineFault('upgrade', (cluster, args) => {
-  const node = nodeAt(cluster, args[0]);
-  if (node.featureLevel === featureLevel || !cleanRestartEvent.play(cluster, args))
-    return undefined;
-  node.featureLevel = featureLevel;
-  return `the agent of ${node.name} is stopped for an upgrade`;
 });
 
 /** An operator passes `--alone` although other members run. That is harmless, because no disk was rolled back. */

@@ -1,6 +1,6 @@
 // `check` stops at a violation, shrinks the run, and prints a script that reproduces it.
 import { describe, expect, it } from 'vitest';
-import { featureLevel, rangesLevel } from '../../membership/levels.ts';
+import { featureLevel } from '../../membership/levels.ts';
 import { allCheckers } from '../checkers/index.ts';
 import type { Checker, Script } from '../contract/index.ts';
 import { action, allFaultEvents } from '../events/index.ts';
@@ -35,10 +35,10 @@ describe("the simulator's check function", () => {
     expect(done.coverage.faults.get('crash')).toBeGreaterThan(0);
   });
 
-  it.each<[string, CheckOptions, number]>([
-    ['hosts', {}, featureLevel],
-    ['peers', { ranges: true }, rangesLevel],
-  ])('runs %s with the features that ship', (_, options, level) => {
+  it.each<[string, CheckOptions]>([
+    ['hosts', {}],
+    ['peers', { ranges: true }],
+  ])('runs %s with the features that ship', (_, options) => {
     const seen: unknown[] = [];
     const settled: Checker['settled'] = ({ nodes }) => {
       for (const { featureLevel: announced, disk } of nodes)
@@ -48,7 +48,7 @@ describe("the simulator's check function", () => {
     const checkers = () => [{ invariant: 'P1', says: 'looks', settled }];
     const pools = ['default=10.244.0.0/16'];
     check({ ...small, ...options, seeds: 1, lastsMs: 1_000, pools, checkers });
-    expect(seen).toEqual(Array(3).fill([level, true]));
+    expect(seen).toEqual(Array(3).fill([featureLevel, true]));
   });
 
   it('runs only the scripted actions and the workload', () => {

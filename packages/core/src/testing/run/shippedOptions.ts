@@ -1,6 +1,6 @@
 /** The cluster options under which simulated nodes behave like the agents of this release. */
 import { checkpointTuning, maxOfflineBlocks } from '../../cluster/contract/tuning.ts';
-import { featureLevel, rangesLevel } from '../../membership/levels.ts';
+import { featureLevel } from '../../membership/levels.ts';
 import { createYjsReplica, yjsEncoding } from '../../replica/index.ts';
 import type { ClusterOptions, RunOptions } from '../contract/index.ts';
 
@@ -9,11 +9,11 @@ import type { ClusterOptions, RunOptions } from '../contract/index.ts';
  * the features that conflict with the options in `given`, and does not return those options themselves.
  */
 export function shippedOptions(given: RunOptions = {}): ClusterOptions {
-  const { ranges, offlineBlocks, replica, areReplicasShared, tuning = {} } = given;
+  const { offlineBlocks, replica, areReplicasShared, tuning = {} } = given;
   const { checkpointEntries: entries, checkpointMs: everyMs } = checkpointTuning(tuning);
   const hasYjsReplica = replica === undefined && !areReplicasShared;
   return {
-    featureLevels: [ranges ? rangesLevel : featureLevel],
+    featureLevels: [featureLevel],
     countsWaiters: true,
     probesHoldDowns: true,
     pinsBlocks: true,

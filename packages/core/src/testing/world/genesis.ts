@@ -4,7 +4,7 @@ import { maxOfflineBlocks } from '../../cluster/contract/tuning.ts';
 import { firstEstate } from '../../estate/index.ts';
 import type { Estate } from '../../estate/types.ts';
 import { genesisHoldings } from '../../membership/genesis.ts';
-import { rangesLevel } from '../../membership/levels.ts';
+import { featureLevel } from '../../membership/levels.ts';
 import type { Founder, Genesis } from '../../membership/types.ts';
 import { parseNewPools, parsePoolSpec, parseRangePool } from '../../pool/poolSpec.ts';
 import type { Pool } from '../../pool/types.ts';
@@ -37,7 +37,7 @@ export function withParsedPools(
 export function withPeerSettings<Options extends ClusterOptions>(options: Options): Options {
   if (!options.ranges) return options;
   return {
-    featureLevels: [rangesLevel],
+    featureLevels: [featureLevel],
     ...options,
     tuning: { ...options.tuning, lowFree: 1, highFree: 1 },
     offlineBlocks: maxOfflineBlocks,

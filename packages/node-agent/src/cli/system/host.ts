@@ -68,8 +68,6 @@ export interface LocalNode {
   peerCount(): Promise<number | undefined>;
   /** True if the running agent has an unencrypted tunnel, and another member an encrypted one. */
   mustEncrypt(): Promise<boolean>;
-  /** Refuses unless every member's version has the encrypted tunnel. Codes: `agent-down`, `version-unknown`. */
-  checkMembersCanEncrypt(): Promise<Result<void>>;
   /** Counts this node's durable allocations. Returns 0 if the agent does not answer. */
   durableCount(): Promise<number>;
   /** True if a leave would pass this node's durable addresses to another member. */

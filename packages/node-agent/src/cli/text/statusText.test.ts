@@ -387,28 +387,14 @@ describe('offline blocks in the status', () => {
   });
 
   test.each([
-    [true, '0.10.0', ''],
-    [true, '0.3.0', ': upgrade Hedgerow on birch'],
-    [false, '0.10.0', ': start Hedgerow on birch'],
+    [true, ''],
+    [false, ': start Hedgerow on birch'],
   ])(
-    'that await a host\'s confirmation (connected: %s, version %s) come with the advice "%s"',
-    (connected, version, advice) => {
+    'that await a host\'s confirmation (connected: %s) come with the advice "%s"',
+    (connected, advice) => {
       const birch = { member: '12D3b', name: 'birch' };
       const peers = [{ ...birch, connected, lastHeardMs: 0 }];
-      const told = { version, upMs: 0, clockAheadMs: 0, pools: [] };
-      const node: NodeReport = {
-        ...birch,
-        zone: '',
-        dial: [],
-        nodeAddresses: [],
-        owned: [],
-        state: 'connected',
-        told,
-      };
-      const text = statusText(
-        { ...status, version: '0.10.0', offline, peers, nodes: [node] },
-        plain,
-      );
+      const text = statusText({ ...status, offline, peers }, plain);
       expect(text).toContain(`confirmation from birch${advice}\n`);
     },
   );

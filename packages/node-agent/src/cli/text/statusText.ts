@@ -5,7 +5,6 @@
 
 import { outsideZoneText } from '@hedgerow/core/internal/claims';
 import type { CheckpointReport } from '../../contract/checkpoints.ts';
-import type { NamedMember } from '../../contract/members.ts';
 import type {
   HoldingStatus,
   NodeReport,
@@ -321,21 +320,14 @@ function offlineBlocksText(status: StatusWithNodes, isVerbose: boolean): readonl
   return [`${title}  ${validity}\n${table(rows)}${pinAwaits.length > 0 ? waitText : ''}`];
 }
 
-/** The step that gets the confirmations of `awaited`, which has names or ids. Connected, current hosts need none. */
-function pinAdvice(
-  { peers, nodes = [], version }: StatusWithNodes,
-  awaited: readonly string[],
-): string {
-  const awaitedAmong = (hosts: readonly NamedMember[]): readonly string[] =>
-    awaited.filter((each) => hosts.some(({ name, member }) => each === name || each === member));
-  const runsOlderVersion = ({ told }: NodeReport): boolean =>
-    told !== undefined && told.version.localeCompare(version, 'en', { numeric: true }) < 0;
-  const absentHosts = awaitedAmong(peers.filter(({ connected, apart }) => !connected && !apart));
-  if (absentHosts.length > 0)
-    return `: start Hedgerow on ${formatList(absentHosts, maxListedOfflineBlocks)}`;
-  const outdatedHosts = awaitedAmong(nodes.filter(runsOlderVersion));
-  return outdatedHosts.length > 0
-    ? `: upgrade Hedgerow on ${formatList(outdatedHosts, maxListedOfflineBlocks)}`
+/** The step that gets the confirmations of `awaited`, which has names or ids. Connected hosts need none. */
+function pinAdvice({ peers }: StatusWithNodes, awaited: readonly string[]): string {
+  const absentPeers = peers.filter(({ connected, apart }) => !connected && !apart);
+  const absentHosts = awaited.filter((each) =>
+    absentPeers.some(({ name, member }) => each === name || each === member),
+  );
+  return absentHosts.length > 0
+    ? `: start Hedgerow on ${formatList(absentHosts, maxListedOfflineBlocks)}`
     : '';
 }
 

@@ -7,7 +7,7 @@ export interface PollQuestion {
   readonly member: string;
   readonly entry?: string | undefined;
   readonly wantsInvitation: boolean;
-  /** Present if the asker is an unlisted peer that has a cluster. Releases up to 0.6.0 ignore it. */
+  /** Present if the asker is an unlisted peer that has a cluster. */
   readonly offer?: Offer | undefined;
 }
 
@@ -25,7 +25,7 @@ export interface Answer {
   readonly entries: readonly string[];
   /** True if the state directory has never held a member. */
   readonly isEmpty: boolean;
-  /** True if an unlisted peer that has a cluster has polled this empty one. Releases up to 0.7.0 omit it. */
+  /** True if an unlisted peer that has a cluster has polled this empty one. */
   readonly hasOffer?: boolean | undefined;
   /** Present while an agent runs that is neither leaving nor removed. */
   readonly cluster?: ClusterAnswer | undefined;

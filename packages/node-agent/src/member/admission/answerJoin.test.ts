@@ -24,7 +24,7 @@ function afterJoins(count: number): string {
   const admissions = new Admissions({ nonce: '', founders, authorities: [] });
   const entrance = {
     state: { store, key: sponsor },
-    env: { replica: { admissions, members: new Map(), levels: { needed: 0 } } },
+    env: { replica: { admissions, members: new Map(), levels: { wanted: highestLevel } } },
     shell: { state: {}, dispatch: () => {} },
     features: [],
     log: { info: () => {} },

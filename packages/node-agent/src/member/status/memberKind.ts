@@ -8,13 +8,13 @@ import { queryNode } from './nodes.ts';
 /** What a member has said about itself. */
 export interface KnownKind {
   readonly kind: MemberKind;
-  /** False for a host of release 0.7.0, and for a replica of `openIpam` that serves containers. */
+  /** False for a replica of `openIpam` that serves containers. */
   readonly keepsRanges: boolean;
 }
 
 const kindSchema = z.object({
   isPeer: z.boolean().optional(),
-  keepsRanges: z.boolean().default(false),
+  keepsRanges: z.boolean(),
 });
 
 /** Undefined if the member does not answer. */

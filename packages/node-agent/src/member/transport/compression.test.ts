@@ -69,6 +69,6 @@ describe('message compression', () => {
   it('has a dictionary that cannot change without new protocol versions', () => {
     const sum = createHash('sha256').update(buildDictionary(network)).digest('hex').slice(0, 16);
     const versions = [directProtocol(network).slice(27), gossipTopic];
-    expect([sum, ...versions]).toEqual(['99616b78b721d2f5', 'direct/17', 'e5']);
+    expect([sum, ...versions]).toEqual(['99616b78b721d2f5', 'direct/18', 'e5']);
   });
 });

@@ -1,9 +1,9 @@
 // The join protocol, which members serve to non-members: one question and one answer per stream. The joining node
 // proved its key when it connected, and the handler decides whether to admit it.
 //
-// Question: CBOR `[network, invitation or null, proof or null]`, followed in version 3 by the joining node's feature
-// level and, if it has one, its voucher. Version 4 has the level, the voucher or null, the node's kind, and whether
-// it needs encryption.
+// Question: CBOR `[network, invitation or null, proof or null]`, followed in version 4 by the joining node's feature
+// level, its voucher or null, its kind, and whether it needs encryption. An agent of an earlier release falls back to
+// version 2, which has no level, and is told to upgrade.
 // Answer: CBOR, see `JoinAnswer`.
 
 import { createHash } from 'node:crypto';
@@ -14,7 +14,7 @@ import { lpStream } from '@libp2p/utils';
 import { decode, encode } from 'cborg';
 import * as z from 'zod';
 import { reasonOf } from './failures.ts';
-import { joinProtocol, maxRoundTripMs, roundTripsTimeoutMs } from './protocols.ts';
+import { maxRoundTripMs, roundTripsTimeoutMs } from './protocols.ts';
 import type { DialFault, JoinAnswer, JoinQuestion } from './types.ts';
 
 const maxQuestionBytes = 2048;
@@ -85,15 +85,20 @@ export async function answerJoin(
  */
 export async function sendJoinRequest(
   stream: Stream,
-  { network, invitation, proof, level, voucher, kind, needsEncryption = false }: JoinQuestion,
+  {
+    network,
+    invitation,
+    proof,
+    level,
+    voucher,
+    kind = 'host',
+    needsEncryption = false,
+  }: JoinQuestion,
 ): Promise<Result<Exclude<JoinAnswer, { kind: 'other-network' }>, Refusal<DialFault>>> {
   try {
     const signal = AbortSignal.timeout(exchangeTimeoutMs);
     const frames = lpStream(stream, { maxDataLength: maxAnswerBytes });
-    const extraFields =
-      kind && stream.protocol === joinProtocol
-        ? [level ?? 0, voucher ?? null, kind, needsEncryption]
-        : [level, voucher].filter((field) => field !== undefined);
+    const extraFields = level === undefined ? [] : [level, voucher ?? null, kind, needsEncryption];
     await frames.write(encode([network, invitation ?? null, proof ?? null, ...extraFields]), {
       signal,
     });

@@ -41,9 +41,9 @@ export interface JoinQuestion {
   readonly level?: number;
   /** The voucher with which the joining node requests the authority key. Only `Ipam.invite` creates vouchers. */
   readonly voucher?: Uint8Array;
-  /** The kind that the joining node will run as. Agents of release 0.7.0 do not state it. */
+  /** The kind that the joining node will run as. */
   readonly kind?: MemberKind;
-  /** True if the node must not join a cluster that sends container traffic in clear text. A sponsor of 0.7.0 is not told. */
+  /** True if the node must not join a cluster that sends container traffic in clear text. */
   readonly needsEncryption?: boolean;
 }
 

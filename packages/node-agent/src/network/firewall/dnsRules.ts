@@ -104,7 +104,7 @@ export function withDns(
   const firewall = state.firewall ?? { rules: [], sources: [], scriptRules: 'keep' };
   const families: readonly (4 | 6)[] = lacksIpv6 ? [4] : [4, 6];
   const rules = [...(isOn ? families.flatMap(inputRulesOf) : []), ...firewall.rules];
-  return { ...state, dns, firewall: { ...firewall, rules, coversBothFamilies: true } };
+  return { ...state, dns, firewall: { ...firewall, rules } };
 }
 
 function inputRulesOf(family: 4 | 6): readonly FirewallRule[] {

@@ -41,11 +41,7 @@ export function wireguardSenderFilter(
 /** Adds the rules that an encrypted tunnel needs beside its filter. */
 export function withEncryption(state: KernelState, inputs: KernelInputs): KernelState {
   const { network, tunnel, firewall } = state;
-  if (tunnel?.device.key === undefined) {
-    // The rules of an earlier start are for IPv6, in which the cluster may have no pool.
-    const hasLeftovers = firewall !== undefined && inputs.hasUsedEncryption;
-    return hasLeftovers ? { ...state, firewall: { ...firewall, coversBothFamilies: true } } : state;
-  }
+  if (tunnel?.device.key === undefined) return state;
   const stateWithDrops = withTunnelBypassDrops(
     { ...withMigrationBlackholes(state, inputs), tunnel },
     inputs,

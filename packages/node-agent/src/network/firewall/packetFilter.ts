@@ -2,7 +2,7 @@
  * Keeps the one nftables table that has the tunnel filter, the pool filter, the rules between pools, the resets for
  * free addresses, the segment clamp and the DNS rules.
  *
- * The table has one of two names, depending on its sections. They are those of 0.7.0, which after a downgrade would
+ * The table has one of two names, depending on its sections. They are those of 0.8.0, which after a downgrade would
  * neither update nor remove a table of another name.
  */
 import { tunnelDeviceName } from '../../containers/networks/localNetwork.ts';

@@ -3,7 +3,7 @@
  * does not restore its rules after a reload of the firewall.
  *
  * The agent's switch is `ipMasq` in its own copy of the network file, and `install` turns it off in the runtime's copy. The agent's
- * copy must keep that key: 0.7.0 may read it at any time during an upgrade or a rollback.
+ * copy must keep that key: 0.8.0 may read it at any time during an upgrade or a rollback.
  */
 
 import { readFileSync } from 'node:fs';

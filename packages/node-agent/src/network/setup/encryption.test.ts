@@ -75,14 +75,6 @@ it.each<[string, () => unknown]>([
   },
 );
 
-it("up checks the members' versions only on the first host that switches to WireGuard", async () => {
-  must(await up(host));
-  host.state.hasSilentMember = true;
-  expect(await check()).toContain('version-unknown');
-  host.state.doOthersEncrypt = true;
-  expect(await check()).toBe('no refusal');
-});
-
 it('up adopts WireGuard from the other members, and creates no network until the host supports it', async () => {
   host.state.doOthersEncrypt = true;
   host.state.programs.delete('wg');

@@ -78,11 +78,11 @@ export function clearTextSteps(
   ];
 }
 
-/** Refuses the encrypted tunnel if this host or another member cannot run it. It changes nothing. */
+/** Refuses the encrypted tunnel if this host cannot run it. It changes nothing. */
 export async function checkEncryption(
   host: Host,
   request: UpRequest,
-  { settings: facts, membership }: UpFacts,
+  { settings: facts }: UpFacts,
 ): Promise<Result<void>> {
   const settings = mergeSettings(request, facts);
   if (!settings.ok) return settings;
@@ -93,11 +93,7 @@ export async function checkEncryption(
       'install',
       `This host has the public address ${request.publicAddress}, so its container traffic needs encryption. ${obstacle} To accept clear text instead, add --routes vxlan. Nothing was changed.`,
     );
-  if (obstacle !== undefined) return refuse('install', `${obstacle} Nothing was changed.`);
-  const isModeChange =
-    membership.hasAgentRun && !isEncryptedRouteMode({ ...facts.upOptions, ...facts.userOptions });
-  if (!isModeChange || (await host.node.mustEncrypt())) return ok(undefined);
-  return host.node.checkMembersCanEncrypt();
+  return obstacle ? refuse('install', `${obstacle} Nothing was changed.`) : ok(undefined);
 }
 
 /**

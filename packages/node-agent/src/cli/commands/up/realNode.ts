@@ -20,7 +20,6 @@ import {
 } from '../../../member/store/index.ts';
 import { AgentEnabledForwarding, clearKernel } from '../../../network/index.ts';
 import { waitForForwarding } from '../../../network/setup/forwardingWait.ts';
-import { checkMembersCanEncrypt } from '../../../network/setup/memberVersions.ts';
 import { networkMtu } from '../../../network/setup/networkMtu.ts';
 import { withDockerNames } from '../../../runtimes/commands/dockerNames.ts';
 import { mkdirDurably, removeDurably, renameDurably } from '../../../support/disk.ts';
@@ -77,7 +76,6 @@ export function realNode(
       return members.ok ? members.value.filter(({ isGone }) => !isGone).length - 1 : undefined;
     },
     mustEncrypt: () => mustEncrypt(run),
-    checkMembersCanEncrypt: () => checkMembersCanEncrypt(run),
     durableCount: () => countDurableAddresses(run),
     async keepsDurable() {
       const report = await callAgent(run, 'GET /v1/leave');

@@ -36,7 +36,6 @@ class State {
   programs = new Set(['ip', 'nft', 'iptables', 'dockerd', 'podman', 'containerd', 'nomad']);
   isDockerStopped = false;
   doOthersEncrypt = false;
-  hasSilentMember = false;
   networks: Record<'docker' | 'podman', object[]> = { docker: [], podman: [] };
   dnsmasqVersion = '2.90';
   podmanInfo = 'netavark 5.4.2';
@@ -97,8 +96,6 @@ export class FakeHost implements Host {
     clusterId: async () => this.ask(member.network),
     peerCount: async () => this.state.agent && this.state.peers,
     mustEncrypt: async () => this.state.doOthersEncrypt,
-    checkMembersCanEncrypt: async () =>
-      this.state.hasSilentMember ? refuse('version-unknown', 'Start birch.') : ok(undefined),
     durableCount: async () => this.state.durable,
     keepsDurable: async () => this.state.keepsDurable,
     containers: async () => this.state.containers,

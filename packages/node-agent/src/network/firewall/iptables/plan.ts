@@ -30,12 +30,12 @@ interface DesiredChains extends Cluster, Pick<Firewall, 'scriptRules' | 'watches
 export async function planFirewall(
   kernel: KernelAccess,
   { network, pools }: Cluster,
-  { rules, scriptRules, coversBothFamilies, watchesNat }: Firewall,
+  { rules, scriptRules, watchesNat }: Firewall,
   family: 4 | 6,
 ): Promise<readonly Repair[]> {
   const wanted = rules.filter((rule) => rule.family === family);
+  // A family without a pool can still have the rules of an earlier start, such as those of the encrypted tunnel.
   const isUnused = wanted.length === 0 && !pools.some((pool) => familyOf(pool) === family);
-  if (isUnused && !coversBothFamilies) return [];
   const desiredChains: DesiredChains = {
     network,
     pools,
