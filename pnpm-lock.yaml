@@ -91,7 +91,7 @@ importers:
         version: 1.16.0(@noble/hashes@2.5.1)
       '@hono/node-server':
         specifier: 2.2.0
-        version: 2.2.0(hono@5.0.9)
+        version: 2.2.0(hono@5.0.10)
       '@libp2p/crypto':
         specifier: 5.2.2
         version: 5.2.2
@@ -162,8 +162,8 @@ importers:
         specifier: 1.0.16
         version: 1.0.16
       hono:
-        specifier: 5.0.9
-        version: 5.0.9
+        specifier: 5.0.10
+        version: 5.0.10
       ipaddr.js:
         specifier: 2.5.0
         version: 2.5.0
@@ -177,8 +177,8 @@ importers:
         specifier: 10.4.0
         version: 10.4.0
       preact:
-        specifier: 11.3.0
-        version: 11.3.0
+        specifier: 11.3.1
+        version: 11.3.1
       prom-client:
         specifier: 15.1.3
         version: 15.1.3
@@ -1837,8 +1837,8 @@ packages:
     resolution: {integrity: sha512-T2UbfbBEF32wiepXIsMlTW9+dDYC6wMh/t/vYA4tuOMKqWz/n3vr1NFSxQiyP+zk2mXsoMA/i/7qV6LKut1t1A==}
     engines: {node: '>= 0.4'}
 
-  hono@5.0.9:
-    resolution: {integrity: sha512-J7sonTp50wpQTaiq7zAhKtBbkGMEdZ6/krYQVXItTSCd/DOg9sV9XbLakgJU7PBYatNLeiRpmtrKUzHs0PUejg==}
+  hono@5.0.10:
+    resolution: {integrity: sha512-OH31GpzzgCwmOhDeKvGfl32/CSjhB9KfvDuBvw3uruuLIWWwPjlTCiiflUaKzp2ejLBwGfv5uyRE/ZtJSMVfRw==}
     engines: {node: '>=22.12.0'}
 
   human-signals@8.0.1:
@@ -2310,8 +2310,8 @@ packages:
     resolution: {integrity: sha512-xtTdWMq3idgw8JrA8BxOhKgOaF+KNN+1AU8lllOL9IitCaFOmlvTNB1UEqiFQVIUU9jZy6M5A75YDrA3HpOIyg==}
     engines: {node: ^10 || ^12 || >=14}
 
-  preact@11.3.0:
-    resolution: {integrity: sha512-wVrk8JgYg6prRFvdGssPI+ZDFNKc5sAlihtovQ/9ZiLYgqctQMGCzlXuPUeYuAO7WwjTPLhvsrD+xMrHZqdKfg==}
+  preact@11.3.1:
+    resolution: {integrity: sha512-LYBONQanuHO4xFk76Si0SwcLI4myGBcRo9pO/DVT3j9OBUQw/JfYgR5rLoAIQYF+oREtJtKHFMiGCPQid9mZFg==}
     peerDependencies:
       preact-render-to-string: '>=6.7.0'
     peerDependenciesMeta:
@@ -3100,9 +3100,9 @@ snapshots:
       '@shikijs/types': 3.23.0
       '@shikijs/vscode-textmate': 10.1.0
 
-  '@hono/node-server@2.2.0(hono@5.0.9)':
+  '@hono/node-server@2.2.0(hono@5.0.10)':
     dependencies:
-      hono: 5.0.9
+      hono: 5.0.10
 
   '@inquirer/ansi@2.1.2': {}
 
@@ -4169,7 +4169,7 @@ snapshots:
     dependencies:
       function-bind: 1.1.2
 
-  hono@5.0.9: {}
+  hono@5.0.10: {}
 
   human-signals@8.0.1: {}
 
@@ -4640,7 +4640,7 @@ snapshots:
       picocolors: 1.1.1
       source-map-js: 1.3.0
 
-  preact@11.3.0: {}
+  preact@11.3.1: {}
 
   pretty-ms@9.3.1:
     dependencies:

@@ -110,7 +110,10 @@ function soak(tools, args) {
 /** Type-checks the source: the three packages and the live map. */
 async function typecheck({ env }) {
   await checkTypes(env);
-  return runAll(env, [['tsc', ['-p', 'packages/node-agent/page/tsconfig.json']]]);
+  return runAll(env, [
+    ['tsc', ['-p', 'packages/node-agent/page/tsconfig.json']],
+    ['tsc', ['-p', 'packages/cni/tsconfig.quickjs.json']],
+  ]);
 }
 
 /** Two lists of commands of about the same duration run side by side. */

@@ -15,19 +15,3 @@ export function memoized<T>(maxEntries: number, compute: (text: string) => T): (
     return result;
   };
 }
-
-/** A map, weak or not. */
-interface Cache<K, T> {
-  get(key: K): T | undefined;
-  set(key: K, value: T): unknown;
-}
-
-/** Returns the value cached in `cache` for this key. On a miss, computes it with `compute` and caches it. */
-export function getOrCompute<K, T>(cache: Cache<K, T>, key: K, compute: (key: K) => T): T {
-  let value = cache.get(key);
-  if (value === undefined) {
-    value = compute(key);
-    cache.set(key, value);
-  }
-  return value;
-}

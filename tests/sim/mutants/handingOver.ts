@@ -230,7 +230,8 @@ function holderStaysDead(sim: Simulator): string | undefined {
   if (falseAlarm !== undefined) return falseAlarm;
   if (phaseOn(target, prefix) !== 'borrowed')
     return 'the situation does not come about: the block is not borrowed';
-  for (const { state } of cluster.nodes) state?.names?.bindings.clear();
+  for (const { state } of cluster.nodes)
+    if (state?.names) Object.assign(state.names, { bindings: new Map() });
   return checkNames() === undefined ? 'L9 accepts a table without the address' : undefined;
 }
 

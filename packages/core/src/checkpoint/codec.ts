@@ -11,7 +11,6 @@ import { concat, type MemberId, sha256Hex } from '../crypto/index.ts';
 import { decodeEntry, entryId, type RecordId } from '../entries/index.ts';
 import { idShape, memberShape, networkShape } from '../entries/shapeFields.ts';
 import type { Guardian } from '../estate/types.ts';
-import { getOrCompute } from '../memoized.ts';
 import { isCanonicalPrefix } from '../pool/table.ts';
 import { must, ok, type Refusal, type Result, refuse } from '../result.ts';
 import { runToEnd, type Work } from '../work.ts';
@@ -62,7 +61,7 @@ export function buildCheckpoint(
   const tail = [encode(round), runToEnd(encodeListInSlices([...votes]))];
   const headers = new Map<number, Uint8Array>();
   const headerOf = ({ length }: Uint8Array): Uint8Array =>
-    getOrCompute(headers, length, () => header('bytes', length));
+    headers.getOrInsertComputed(length, () => header('bytes', length));
   const parts = [...head, ...encoded.values(), ...Array.from(encoded.values(), headerOf), ...tail];
   const bytes = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
   let end = 0;

@@ -16,7 +16,6 @@ import {
 import { bytesField, type Envelope, readEnvelope, signEnvelope } from '../entries/envelope.ts';
 import type { SignedRegister } from '../entries/index.ts';
 import { idShape } from '../entries/shapeFields.ts';
-import { getOrCompute } from '../memoized.ts';
 import type { Work } from '../work.ts';
 import type { Checkpoint } from './types.ts';
 
@@ -205,7 +204,7 @@ export class Proposals {
    * generation.
    */
   add({ body }: SignedRegister): void {
-    const envelope = getOrCompute(statementCache, body.certificate, readStatement);
+    const envelope = statementCache.getOrInsertComputed(body.certificate, readStatement);
     if (envelope?.fields[0] !== this.#generation) return;
     const { member, signature } = envelope;
     const [generation, round, id, statement] = envelope.fields;

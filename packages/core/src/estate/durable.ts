@@ -7,7 +7,6 @@
  */
 import { prefixOf, sizeOf } from '../address/index.ts';
 import { sha256Hex, utf8 } from '../crypto/bytes.ts';
-import { getOrCompute } from '../memoized.ts';
 import { ok, type Result, refuse } from '../result.ts';
 import type { ChangeRefusal, ChangeResult, DurableBinding, DurableChange } from './changes.ts';
 import type { DurableFields, Estate, Holding } from './types.ts';
@@ -60,7 +59,7 @@ const durableBytesCache = new WeakMap<DurableFields, number>();
 export function countBindings(blocks: readonly DurableFields[]): number {
   let sum = 0;
   for (const block of blocks)
-    sum += getOrCompute(bindingCountCache, block, () => bindingEntries(block).length);
+    sum += bindingCountCache.getOrInsertComputed(block, () => bindingEntries(block).length);
   return sum;
 }
 
@@ -77,7 +76,7 @@ const approxBindingBytes = 16;
 export function holdingsWeight(blocks: readonly DurableFields[]): number {
   let bytes = 0;
   for (const block of blocks)
-    if (block.durableKeys) bytes += getOrCompute(durableBytesCache, block, durableBytes);
+    if (block.durableKeys) bytes += durableBytesCache.getOrInsertComputed(block, durableBytes);
   return blocks.length + bytes / approxHoldingBytes;
 }
 

@@ -18,7 +18,6 @@ import type { Cidr, Prefix } from '../address/types.ts';
 import type { MemberId, NetworkId } from '../crypto/types.ts';
 import { maxPredecessors } from '../entries/entryShape.ts';
 import type { RecordBody } from '../entries/types.ts';
-import { getOrCompute } from '../memoized.ts';
 import type { Pool } from '../pool/types.ts';
 import { countReserveBlocksExactly, ofUse, overlapping } from './holdings.ts';
 import type { Estate, Holding } from './types.ts';
@@ -28,12 +27,11 @@ const mergedReserveCache = new WeakMap<readonly Holding[], Map<string, readonly 
 
 /** A pool's reserve, merged into the largest possible prefixes regardless of records. */
 function mergedReservePrefixes({ holdings }: Estate, pool: string): readonly Prefix[] {
-  const byPool = getOrCompute(
-    mergedReserveCache,
+  const byPool = mergedReserveCache.getOrInsertComputed(
     holdings,
     () => new Map<string, readonly Prefix[]>(),
   );
-  return getOrCompute(byPool, pool, () =>
+  return byPool.getOrInsertComputed(pool, () =>
     mergePrefixes(ofUse(holdings, pool, 'reserve').map((h) => prefixOf(h.prefix))),
   );
 }

@@ -73,11 +73,13 @@ test('the owner of the keystone owns all of a pool that it adds, and can grant f
 test('the view does not depend on the order of arrival, even if the owner adds two pools with one name', async () => {
   const entries = [...history, adding(request('more', '10.9.0.0/19'))];
   const whole = { minLength: entries.length, maxLength: entries.length };
-  const views = (await fc.sample(fc.shuffledSubarray(entries, whole), 60)).map((order) => {
-    const view = createView({ network, roots: [wholePool] });
-    for (const record of order) view.add(record);
-    return `${toHex(view.canonicalBytes())} ${view.added.length}`;
-  });
+  const views = (await fc.sample(fc.shuffledSubarray(entries, whole), { numRuns: 60 })).map(
+    (order) => {
+      const view = createView({ network, roots: [wholePool] });
+      for (const record of order) view.add(record);
+      return `${toHex(view.canonicalBytes())} ${view.added.length}`;
+    },
+  );
   expect(new Set(views).size).toBe(1);
 });
 

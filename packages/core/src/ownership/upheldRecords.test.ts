@@ -204,7 +204,7 @@ test('the parties to a dispute include the current owners on each conflicting br
   ]);
 });
 
-const [born] = (await fc.sample(history(), 1)) as [History];
+const [born] = (await fc.sample(history(), { numRuns: 1 })) as [History];
 
 function viewAfter(
   records: readonly SignedRecord[],

@@ -18,7 +18,7 @@ import { createView } from './index.ts';
 import type { Ownership, OwnershipView } from './types.ts';
 
 const owners = ['ann', 'bob', 'cid'] as const;
-const [born] = (await fc.sample(history(), 1)) as [History];
+const [born] = (await fc.sample(history(), { numRuns: 1 })) as [History];
 const { network } = born;
 /** The view sorts pools by name, whatever the order of the root records. */
 const roots = born.roots.toReversed();

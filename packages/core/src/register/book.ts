@@ -15,7 +15,6 @@ import type { GiveUpOrder, GiveUpTrust } from '../entries/order.ts';
 import type { SignedEntry, SignedRecord, SignedRegister } from '../entries/types.ts';
 import type { Guardian, GuardianSet } from '../estate/types.ts';
 import { internString } from '../intern.ts';
-import { getOrCompute } from '../memoized.ts';
 import { appendItem } from '../shortLists.ts';
 import {
   type Certificate,
@@ -226,7 +225,7 @@ class ProofIndex implements RegisterBook {
   private applyOverride(override: Override): boolean {
     const { owner, next, order } = override;
     if (!this.trust.authorities.has(order.by)) {
-      getOrCompute(this.pendingOverrides, order.by, () => []).push(override);
+      this.pendingOverrides.getOrInsertComputed(order.by, () => []).push(override);
       return false;
     }
     if (!this.isSigned(override)) return false;
@@ -288,7 +287,7 @@ class ProofIndex implements RegisterBook {
 
   private defer(item: CertificateEntry): void {
     const { owner, epoch } = item.certificate;
-    getOrCompute(this.waiting, ownerEpochKey(owner, epoch), () => []).push(item);
+    this.waiting.getOrInsertComputed(ownerEpochKey(owner, epoch), () => []).push(item);
   }
 
   private takeDeferred(owner: MemberId, epoch: number): readonly CertificateEntry[] {

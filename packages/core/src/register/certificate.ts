@@ -12,7 +12,6 @@ import { recordId } from '../entries/idsAndSignatures.ts';
 import type { GiveUpOrder } from '../entries/order.ts';
 import type { RecordBody, RecordId } from '../entries/types.ts';
 import type { Estate, GuardianSet } from '../estate/types.ts';
-import { getOrCompute } from '../memoized.ts';
 import { ok, type Refusal, type Result, refuse } from '../result.ts';
 import type { Cell, Digest } from './cell.ts';
 import { digestOfHead, type Head, headOf, statementBytes, vouchedRecords } from './estateRules.ts';
@@ -62,10 +61,10 @@ export function isCertified(
   set: GuardianSet,
 ): boolean {
   if (set.epoch !== certificate.epoch) return false;
-  const cache = getOrCompute(certifiedCache, verify, () => new WeakMap());
-  const bySet = getOrCompute(cache, certificate, () => new Map());
+  const cache = certifiedCache.getOrInsertComputed(verify, () => new WeakMap());
+  const bySet = cache.getOrInsertComputed(certificate, () => new Map());
   const key = `${network} ${computeGuardianSetText(set)}`;
-  return getOrCompute(bySet, key, () => hasQuorumVotes(network, verify, certificate, set));
+  return bySet.getOrInsertComputed(key, () => hasQuorumVotes(network, verify, certificate, set));
 }
 
 /** Cache of `certifiedDigest` by cluster id. In a simulation, all members of one process compute the same digests. */
@@ -74,8 +73,8 @@ const certifiedDigestCache = new WeakMap<Certificate, Map<NetworkId, Digest>>();
 /** The digest of the cell that a certificate shows. */
 export function certifiedDigest(network: NetworkId, certificate: Certificate): Digest {
   const { owner, epoch, head } = certificate;
-  const cache = getOrCompute(certifiedDigestCache, certificate, () => new Map());
-  return getOrCompute(cache, network, () => digestOfHead(network, owner, epoch, head));
+  const cache = certifiedDigestCache.getOrInsertComputed(certificate, () => new Map());
+  return cache.getOrInsertComputed(network, () => digestOfHead(network, owner, epoch, head));
 }
 
 function hasQuorumVotes(
@@ -101,8 +100,8 @@ export function vouchesFor(certificate: Certificate, body: RecordBody): boolean 
   const { head, path } = certificate;
   if (body.kind === 'take-back') return head.sealed;
   if (body.kind !== 'reclaim' || path === undefined) return false;
-  const cache = getOrCompute(pathCheckCache, certificate, () => new WeakMap());
-  return getOrCompute(cache, body, () => isOnPath(head.records, recordId(body), path));
+  const cache = pathCheckCache.getOrInsertComputed(certificate, () => new WeakMap());
+  return cache.getOrInsertComputed(body, () => isOnPath(head.records, recordId(body), path));
 }
 
 /** Cache of Merkle path checks, because a record that waits for its proof is checked repeatedly. */
@@ -172,7 +171,7 @@ const decodedProofCache = new WeakMap<Uint8Array, Decoded<Certificate | Override
 
 /** Decodes a certificate or an override, without verifying signatures. Code: `malformed-certificate`. */
 export function decodeProof(bytes: Uint8Array): Decoded<Certificate | Override> {
-  return getOrCompute(decodedProofCache, bytes, () => decodeAs(proofShape, bytes));
+  return decodedProofCache.getOrInsertComputed(bytes, () => decodeAs(proofShape, bytes));
 }
 
 type Decoded<T> = Result<T, Refusal<'malformed-certificate'>>;

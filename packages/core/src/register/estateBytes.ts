@@ -4,7 +4,7 @@
  */
 import { encode } from 'cborg';
 import type { Estate } from '../estate/types.ts';
-import { getOrCompute, memoized } from '../memoized.ts';
+import { memoized } from '../memoized.ts';
 
 const estateTag: Uint8Array = encode('hedgerow/estate/1');
 
@@ -43,7 +43,7 @@ function appendCborList(parts: Uint8Array[], items: readonly object[]): void {
 }
 
 function cachedCborOf(part: object): Uint8Array {
-  return getOrCompute(encodingCache, part, (each) => encode(each));
+  return encodingCache.getOrInsertComputed(part, (each) => encode(each));
 }
 
 /** The CBOR header of an array or map: the encoding of the integer `count`, with the major type replaced. */

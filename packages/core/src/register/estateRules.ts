@@ -12,7 +12,6 @@ import type { RecordId } from '../entries/types.ts';
 import { applyChange } from '../estate/change.ts';
 import type { Change } from '../estate/changes.ts';
 import type { Estate, GuardianSet } from '../estate/types.ts';
-import { getOrCompute } from '../memoized.ts';
 import type { Cell, Digest, Rules, Statement } from './cell.ts';
 import { estateBytes } from './estateBytes.ts';
 import { merkleRoot } from './merkle.ts';
@@ -42,7 +41,7 @@ export interface Head {
  * Ids of the reclaim records in the outbox. Their previous owner did not sign them, so the guardians' votes prove them.
  */
 export function vouchedRecords(estate: Estate): readonly RecordId[] {
-  return getOrCompute(reclaimIdCache, estate.outbox, (outbox) =>
+  return reclaimIdCache.getOrInsertComputed(estate.outbox, (outbox) =>
     outbox
       .filter(({ record }) => record.body.kind === 'reclaim')
       .map(({ record }) => recordId(record.body)),
@@ -61,7 +60,7 @@ interface EstateSummary {
 }
 
 function summarizeEstate(value: Estate): EstateSummary {
-  return getOrCompute(summaryCache, value, () => {
+  return summaryCache.getOrInsertComputed(value, () => {
     const bytes = estateBytes(value);
     const hashes = { estate: sha256Hex(bytes), records: merkleRoot(vouchedRecords(value)) };
     return { hashes, length: bytes.length };

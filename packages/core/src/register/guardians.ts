@@ -7,7 +7,6 @@
 import { sha256Hex, utf8 } from '../crypto/bytes.ts';
 import type { MemberId } from '../crypto/types.ts';
 import type { Guardian } from '../estate/types.ts';
-import { getOrCompute } from '../memoized.ts';
 import { guardianKey } from './quorum.ts';
 
 /** A member that may become a guardian. */
@@ -144,11 +143,9 @@ function weightOf(seed: string, member: MemberId): string {
   }
   cachedWeightCount += 1;
   const computeWeight = (): string => sha256Hex(utf8(`hedgerow/guardian/1\n${seed}\n${member}`));
-  return getOrCompute(
-    getOrCompute(weightCache, seed, () => new Map<MemberId, string>()),
-    member,
-    computeWeight,
-  );
+  return weightCache
+    .getOrInsertComputed(seed, () => new Map<MemberId, string>())
+    .getOrInsertComputed(member, computeWeight);
 }
 
 function toGuardians(members: readonly Candidate[]): readonly Guardian[] {

@@ -9,7 +9,6 @@
 import type { MemberId } from '../crypto/types.ts';
 import type { Guardian, GuardianSet } from '../estate/types.ts';
 import { internString } from '../intern.ts';
-import { getOrCompute } from '../memoized.ts';
 import { insertItem } from '../shortLists.ts';
 import { compareStrings } from './ballot.ts';
 import { computeGuardianSetText, guardianKey } from './quorum.ts';
@@ -106,7 +105,7 @@ export class ProvenGuardianSets {
   }
 
   private chainOf(owner: MemberId): GuardianSetHistory {
-    return getOrCompute(this.chains, internString(owner), () => {
+    return this.chains.getOrInsertComputed(internString(owner), () => {
       return { epochs: [], sets: [], latest: undefined, hasDeparted: false };
     });
   }

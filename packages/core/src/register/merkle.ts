@@ -3,7 +3,6 @@
  * prefixes), so that one id can be shown to be in a list that is not shown.
  */
 import { concat, fromHex, sha256Hex, utf8 } from '../crypto/bytes.ts';
-import { getOrCompute } from '../memoized.ts';
 
 const leafPrefix = Uint8Array.of(0);
 const nodePrefix = Uint8Array.of(1);
@@ -27,7 +26,7 @@ export function merkleRoot(ids: readonly string[]): string {
 /** The path of an id, or undefined when it is not in the list. The list must not change afterwards. */
 export function merklePath(ids: readonly string[], id: string): MerklePath | undefined {
   const index = ids.indexOf(id);
-  return index < 0 ? undefined : pathOf(getOrCompute(treeCache, ids, treeOf), index);
+  return index < 0 ? undefined : pathOf(treeCache.getOrInsertComputed(ids, treeOf), index);
 }
 
 /** A subtree with `size` leaves. */
@@ -59,7 +58,7 @@ function pathOf({ halves }: Tree, index: number): MerklePath {
 
 /** The paths of all ids, in their order. */
 export function merklePaths(ids: readonly string[]): readonly MerklePath[] {
-  return ids.map((_, index) => pathOf(getOrCompute(treeCache, ids, treeOf), index));
+  return ids.map((_, index) => pathOf(treeCache.getOrInsertComputed(ids, treeOf), index));
 }
 
 /** Does the path lead from this id to this root? */

@@ -2,7 +2,6 @@
 
 import type { MemberId } from '../crypto/types.ts';
 import type { Guardian, GuardianSet } from '../estate/types.ts';
-import { getOrCompute } from '../memoized.ts';
 
 /**
  * Returns the size of a majority of the guardians: 1 of 1, 2 of 3, 3 of 4, or 4 of 6. With N guardians and a quorum of
@@ -53,7 +52,7 @@ export function sameSet(a: GuardianSet, b: GuardianSet): boolean {
 
 /** A set's canonical string: equal sets give equal strings. Cached for the lifetime of the set object. */
 export function guardianSetText(set: GuardianSet): string {
-  return getOrCompute(guardianSetTextCache, set, computeGuardianSetText);
+  return guardianSetTextCache.getOrInsertComputed(set, computeGuardianSetText);
 }
 
 /** `guardianSetText` without the cache, which would waste memory on long-lived sets that are rarely compared. */

@@ -3,7 +3,7 @@
 import { toHex, utf8 } from '../../crypto/index.ts';
 import type { MemberId, Signer } from '../../crypto/types.ts';
 import type { Guardian, GuardianSet } from '../../estate/index.ts';
-import { getOrCompute, memoized } from '../../memoized.ts';
+import { memoized } from '../../memoized.ts';
 import {
   fillGuardians,
   largeGuardianSetSize,
@@ -179,7 +179,7 @@ const seedCache = new WeakMap<Signer, (text: string) => string>();
  * will be drawn.
  */
 function seedForGuardianDraw({ state, env }: Turn, owner: MemberId): string {
-  const signText = getOrCompute(seedCache, env.signer, (signer) =>
+  const signText = seedCache.getOrInsertComputed(env.signer, (signer) =>
     memoized(16, (text) => toHex(signer.sign(utf8(text)))),
   );
   return signText(`hedgerow/guardian-seats/1\n${state.network}\n${owner}`);

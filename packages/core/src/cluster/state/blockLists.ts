@@ -3,7 +3,6 @@
  *
  * Guarantee: the same lists yield the same result object, so a step in which no list was replaced walks none.
  */
-import { getOrCompute } from '../../memoized.ts';
 import type { Piece } from '../contract/index.ts';
 
 /** The pool of each prefix. Lists are immutable, so each is indexed once. */
@@ -15,7 +14,7 @@ function indexOf(blocks: readonly Piece[]): ReadonlyMap<string, string> {
 
 /** True if there is a list, and it has this block. */
 export function listsBlock(blocks: readonly Piece[] | undefined, { pool, prefix }: Piece): boolean {
-  return blocks !== undefined && getOrCompute(indexes, blocks, indexOf).get(prefix) === pool;
+  return blocks !== undefined && indexes.getOrInsertComputed(blocks, indexOf).get(prefix) === pool;
 }
 
 type Blocks = readonly Piece[];
@@ -28,8 +27,8 @@ function cachedByLists(
 ): (blocks: Blocks | undefined, others: Blocks | undefined) => Blocks {
   const results = new WeakMap<Blocks, WeakMap<Blocks, Blocks>>();
   return (blocks = noBlocks, others = noBlocks) => {
-    const byOthers = getOrCompute(results, blocks, () => new WeakMap());
-    return getOrCompute(byOthers, others, () => {
+    const byOthers = results.getOrInsertComputed(blocks, () => new WeakMap());
+    return byOthers.getOrInsertComputed(others, () => {
       const combined = combine(blocks, others);
       if (combined.length === 0) return noBlocks;
       return combined.length === blocks.length ? blocks : combined;

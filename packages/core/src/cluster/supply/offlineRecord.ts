@@ -9,7 +9,6 @@
 
 import { alarm } from '../../diagnostics/index.ts';
 import type { Estate } from '../../estate/index.ts';
-import { getOrCompute } from '../../memoized.ts';
 import type { Pool } from '../../pool/types.ts';
 import {
   hasDurableAddress,
@@ -295,7 +294,7 @@ export function openInEstate({ holdings }: Estate, blocks: readonly Piece[]): re
 const openHoldingsCache = new WeakMap<Estate['holdings'], Estate['holdings']>();
 
 function openHoldings(holdings: Estate['holdings']): Estate['holdings'] {
-  return getOrCompute(openHoldingsCache, holdings, (all) =>
+  return openHoldingsCache.getOrInsertComputed(holdings, (all) =>
     all.filter(({ use }) => use === 'committed'),
   );
 }

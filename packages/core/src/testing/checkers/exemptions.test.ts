@@ -449,7 +449,7 @@ it.each([
     const heir = { cluster, member: one.member, name: one.name, program } as never;
     const taken = new ReclaimedBlocks();
     taken.stepped(one, { type: 'start' } as never);
-    const sealed = { ...estateOf(other), sealed: true, holdings: [] };
+    const sealed = { ...estateOf(other), sealed: true as const, holdings: [] };
     taken.onRegisterChange(other, estateOf(other), sealed);
     taken.onRegisterChange(heir, estateOf(one), withBlock('resting'));
     taken.onRegisterChange(heir, withBlock('resting'), withBlock('committed'));
