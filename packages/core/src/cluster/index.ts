@@ -49,6 +49,7 @@ export {
   hasSynchronized,
   isCordoned,
   isDraining,
+  isEphemeral,
   redialMs,
   seemsAlive,
   turnedAway,

@@ -40,7 +40,8 @@ function canonicalBytes({ type, body }: UnsignedClusterEntry): Uint8Array {
   if ('stands' in body) return encode([type, network, sequence, body.stands, body.yields]);
   if (!('role' in body)) return encode([type, network, sequence, body.member]);
   const { member, role, salt, nodeAddresses = null } = body;
-  return encode([type, network, sequence, member, role, salt, nodeAddresses]);
+  const markField = body.ephemeral ? ['ephemeral'] : [];
+  return encode([type, network, sequence, member, role, salt, nodeAddresses, ...markField]);
 }
 
 /** The bytes that the writer signs. */

@@ -39,7 +39,9 @@ export function membershipProblem(type: unknown, body: unknown): Problem {
   if (keys === undefined) return 'the entry is of no known type';
   const hasAddresses = type === 'admission' && isNonArrayObject(body) && 'nodeAddresses' in body;
   const isGrowth = type === 'addition' && isNonArrayObject(body) && 'grows' in body;
-  if (!isNonArrayObject(body) || !hasExactKeys(body, keys, hasAddresses || isGrowth ? 1 : 0)) {
+  const hasMark = type === 'admission' && isNonArrayObject(body) && 'ephemeral' in body;
+  const optionalCount = [hasAddresses, isGrowth, hasMark].filter(Boolean).length;
+  if (!isNonArrayObject(body) || !hasExactKeys(body, keys, optionalCount)) {
     return `the body of an entry of type ${type} has missing or unknown fields`;
   }
   if (!isStringMatching(body.network, networkShape)) return 'the network is not a network id';
@@ -53,6 +55,7 @@ export function membershipProblem(type: unknown, body: unknown): Problem {
   if (type === 'revocation') return undefined;
   if (!roles.includes(body.role)) return 'the role is none of member, sponsor and operator';
   if (!isStringMatching(body.salt, saltShape)) return 'the salt does not have 32 hex digits';
+  if (hasMark && body.ephemeral !== true) return 'the mark of an ephemeral member is not true';
   if (hasAddresses && !isListOf(body.nodeAddresses, maxNodeAddresses, isCanonicalAddress)) {
     return `the node addresses are not a list of at most ${maxNodeAddresses} canonical addresses`;
   }

@@ -84,6 +84,8 @@ export interface AdmissionBody {
   readonly salt: string;
   /** The host addresses at which the admission's writer saw the member, in canonical form. */
   readonly nodeAddresses?: readonly string[];
+  /** Marks a member that may vanish at any time. Only its first admission counts: see `Admissions.isEphemeral`. */
+  readonly ephemeral?: true;
 }
 
 /** Revokes a member, regardless of its admissions. */

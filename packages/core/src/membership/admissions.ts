@@ -15,6 +15,7 @@ import type {
   SignedRevocation,
 } from '../entries/types.ts';
 import { Authorities } from './authorities.ts';
+import { EphemeralMarks } from './ephemeralMarks.ts';
 import { type LatestByWriter, latestEntry, storeIfLatest, takesPrecedence } from './latest.ts';
 import type { Genesis } from './types.ts';
 
@@ -42,6 +43,9 @@ export class Admissions {
   readonly #admissions: Map<MemberId, LatestByWriter<SignedAdmission>>;
   readonly #revocations = new Map<MemberId, LatestByWriter<SignedRevocation>>();
   readonly #writers = new Set<MemberId>();
+  readonly #marks = new EphemeralMarks(
+    (key) => this.#founders.has(key) || this.#authorities.ever.has(key),
+  );
   readonly roots: TrustRoots;
   /** A second instance that evaluates these admissions as if no member had been revoked and no authority removed. */
   readonly #withoutRevocations: Admissions;
@@ -75,6 +79,7 @@ export class Admissions {
     const { member } = entry.body;
     if (entry.type === 'admission') {
       storeIfLatest(this.#admissions, member, entry);
+      this.#marks.add(entry);
       this.#withoutRevocations.#invalidateCache(entry);
     } else storeIfLatest(this.#revocations, member, entry);
     this.#invalidateCache(entry);
@@ -98,6 +103,11 @@ export class Admissions {
   /** Like `isAdmitted`, but also true after a revocation, because the member's name and space must remain visible. */
   wasAdmitted(member: MemberId): boolean {
     return this.#withoutRevocations.isAdmitted(member);
+  }
+
+  /** True if the member joined as one that may vanish at any time. No later admission or revocation changes that. */
+  isEphemeral(member: MemberId): boolean {
+    return !this.#founders.has(member) && this.#marks.has(member);
   }
 
   /** True if this key signed an admission or a revocation, so other memberships may depend on its own. */

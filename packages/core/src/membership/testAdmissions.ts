@@ -29,6 +29,11 @@ export function admit(
   return signAdmission(fakeSigner(writer), { network, member, sequence, role, salt });
 }
 
+export function admitEphemeral(writer: MemberId, member: MemberId, sequence = 1): MembershipEntry {
+  const body = { network, member, sequence, role: 'member', salt: 'e'.repeat(32) } as const;
+  return signAdmission(fakeSigner(writer), { ...body, ephemeral: true });
+}
+
 export function revoke(writer: MemberId, member: MemberId): MembershipEntry {
   return signRevocation(fakeSigner(writer), { network, member, sequence: 1 });
 }

@@ -23,6 +23,7 @@ export {
   reachesCordonedMember,
 } from './drained.ts';
 export { durableCountAnnounceAtMs } from './durable.ts';
+export { isEphemeral } from './ephemeral.ts';
 export {
   connectedPeers,
   connectedSinceMs,
