@@ -236,7 +236,9 @@ class ProofIndex implements RegisterBook {
       this.applyCertificates(this.takeDeferred(owner, next.epoch));
       return true;
     }
-    getOrCompute(this.censuses, `${override.heir} ${override.records}`, () => new Set()).add(owner);
+    this.censuses
+      .getOrInsertComputed(`${override.heir} ${override.records}`, () => new Set())
+      .add(owner);
     const known = this.overridden.get(owner);
     if (known === undefined || orderSortKey(order) < orderSortKey(known))
       this.overridden.set(owner, order);
