@@ -9,6 +9,7 @@ const flagByOptionName: Readonly<Record<string, string>> = {
   stateDir: '--state',
   runDir: '--run',
   cluster: '--cluster',
+  ephemeral: '--ephemeral',
   listen: '--listen',
   advertise: '--advertise',
   nodeAddresses: '--node-address',

@@ -170,7 +170,7 @@ function readTokenFile(file: string, io: Io): Result<string> {
 /** Joins as a new member. If that replaces a member, warns that the token's role replaces its role. Codes: those of `joinAsNewMember`. */
 export async function joinAgain(
   io: Io,
-  stateDir: string,
+  { state: stateDir, ephemeral }: Pick<Config, 'state' | 'ephemeral'>,
   token: string,
   needsEncryption = false,
 ): Promise<Result<Born>> {
@@ -178,7 +178,7 @@ export async function joinAgain(
   const { checkStateDirUnused } = await import('../member/store/index.ts');
   const { decodeToken } = await import('../member/identity/token/index.ts');
   const hadMember = !checkStateDirUnused(stateDir).ok;
-  const joined = await joinAsNewMember({ stateDir, token }, needsEncryption);
+  const joined = await joinAsNewMember({ stateDir, token, ephemeral }, needsEncryption);
   const decoded = decodeToken(token);
   const role = decoded.ok ? decoded.value.invitation.role : undefined;
   if (joined.ok && hadMember && role !== 'operator')
@@ -200,10 +200,8 @@ const rejoinTimeoutMs = 600_000;
  * Joins the cluster before the agent starts, if `--rejoin` is set and the state directory has no member or a forgotten
  * one. A forgotten member whose containers still run is not replaced, so that its agent starts and raises an alarm.
  */
-export async function rejoinIfForgotten(
-  { rejoin, state, run }: Config,
-  io: Io,
-): Promise<Result<unknown>> {
+export async function rejoinIfForgotten(config: Config, io: Io): Promise<Result<unknown>> {
+  const { rejoin, state, run } = config;
   const { finishStateReplacement } = await import('../member/index.ts');
   if (rejoin === undefined) return finishStateReplacement(state);
   const { findStoredMember } = await import('../containers/liveContainers.ts');
@@ -220,7 +218,7 @@ export async function rejoinIfForgotten(
     isFile: true,
     join: async (token) => {
       const precheck = checkBeforeJoin({ config: { run, state } }, token);
-      return precheck.ok ? joinAgain(io, state, token) : precheck;
+      return precheck.ok ? joinAgain(io, config, token) : precheck;
     },
     onFirstRetry: (why) =>
       io.err(`Cannot join yet, retrying for ${rejoinTimeoutMs / 60_000}m: ${why}`),

@@ -41,6 +41,8 @@ export interface AgentOptions {
   readonly name?: string;
   /** This node's failure domain, such as a rack. */
   readonly zone?: string;
+  /** Refuses the start unless the member joined with this value. Default: it starts as it joined. */
+  readonly ephemeral?: boolean;
   /** Addresses of this host that other nodes use as the next hop for its pods. Default: taken from the interfaces. */
   readonly nodeAddresses?: readonly string[];
   /**

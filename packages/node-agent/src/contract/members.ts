@@ -18,6 +18,8 @@ export interface MemberReport {
   /** The announced name, or '' before the member's first start. */
   readonly name: string;
   readonly role: Role;
+  /** True if the member joined with `ephemeral`. Absent for a lasting member. */
+  readonly ephemeral?: true;
   /** True for a reachable member, and for this node. */
   readonly connected: boolean;
   /** True if the member has left or was forgotten. */

@@ -21,6 +21,8 @@ export interface Status {
   readonly network: NetworkId;
   /** This node's zone, or '' if it has none. */
   readonly zone: string;
+  /** True if this node joined with `ephemeral`. Absent for a lasting member. */
+  readonly ephemeral?: true;
   /** The agent's version, which may differ from that of the command line. */
   readonly version: string;
   /** The uptime of the agent. */
@@ -200,6 +202,8 @@ export interface PeerStatus {
   readonly gone?: boolean;
   /** True if the member is unconnected by design: in a large cluster, a node has only a few direct peers. */
   readonly apart?: boolean;
+  /** True if the member joined with `ephemeral`. Absent for a lasting member. */
+  readonly ephemeral?: true;
   /** True if an authority revoked the member. It keeps its space until it is forgotten. */
   readonly revoked?: boolean;
   /** How many durable addresses the member is known to have. A member that has any is never forgotten automatically. */

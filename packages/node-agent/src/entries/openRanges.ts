@@ -69,7 +69,8 @@ export async function openRanges<Value = unknown>(
 
 async function open(allOptions: RangesOptions): Promise<Result<Ranges>> {
   const { ranges: cidrs, value, replaces, ...options } = { ...allOptions };
-  const settings = parseSettings(options, parseRangePools, { nodeAddresses: optional.strings }, [
+  const peerSchemas = { nodeAddresses: optional.strings, ephemeral: optional.boolean };
+  const settings = parseSettings(options, parseRangePools, peerSchemas, [
     'ranges',
     'value',
     'replaces',

@@ -1,10 +1,11 @@
 /** Fills an empty state directory. It founds a cluster only on request, and only if nothing suggests that one exists. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { LibraryKind } from '@hedgerow/core/internal/diagnostics';
-import type { IpamOptions } from '../contract/ipam.ts';
+import type { IpamOptions, IpamResult } from '../contract/ipam.ts';
 import type { PortSharing } from '../member/runtime/parts.ts';
 import { initCluster } from '../member/setup/initCluster.ts';
-import { joinWithKeyRequest } from '../member/setup/joinCluster.ts';
+import { type JoinOptions, joinWithKeyRequest } from '../member/setup/joinCluster.ts';
+import { refuseEphemeralFounder } from '../member/wording/ephemeral.ts';
 import { nextTurn } from '../support/turns.ts';
 import { withPublicCode } from './errors.ts';
 import { type Invitation, refuseDamagedInvitation, storeAuthorityKey } from './invitation.ts';
@@ -14,11 +15,11 @@ import { claimFounding } from './soleFounder.ts';
 /** Joins the cluster of the invitation or, with `create`, founds one. A founder may hold its port for its agent. */
 export async function joinOrFoundCluster(
   options: IpamOptions,
-  { pools, invitation, role }: Settings,
+  { agent: { ephemeral }, pools, invitation, role }: Settings,
 ): Promise<Result<PortSharing>> {
   const { stateDir, create, cluster = 'ipam' } = options;
   if (invitation !== undefined) {
-    const joined = await joinInvited(options, invitation, role.kind);
+    const joined = await joinInvited({ ...options, ephemeral }, invitation, role.kind);
     return joined.ok ? ok({}) : joined;
   }
   const noun = role.kind;
@@ -32,6 +33,7 @@ export async function joinOrFoundCluster(
       'bad-option',
       '`join` is empty, as if its secret were missing, so no cluster was founded. Pass an invitation, or omit `join` to found one.',
     );
+  if (ephemeral) return refuseEphemeralFounder('pass `join` instead of `create`');
   if (pools.length === 0)
     return refuse('bad-option', '`create` needs `pools`, such as ["vpn=10.8.0.0/20"].');
   const claimed = await claimFounding(options);
@@ -45,17 +47,17 @@ export async function joinOrFoundCluster(
 
 /** Joins through a replica that the invitation or `peers` names. Codes: `cannot-join`, `aborted`, `storage`. */
 export async function joinInvited(
-  { stateDir, peers, signal }: IpamOptions,
+  { stateDir, peers, signal, ephemeral }: IpamOptions & Pick<JoinOptions, 'ephemeral'>,
   { token, voucher }: Invitation,
   kind: LibraryKind,
-): Promise<Result<unknown>> {
+): Promise<IpamResult<unknown>> {
   // Load the network code in steps. Otherwise the join would load all of it and dial in one turn of the event loop.
   await nextTurn();
   const { preloadLibp2p } = await import('../member/transport/index.ts');
   await preloadLibp2p();
   const { callAdvice } = await import('./audience.ts');
   const joined = await joinWithKeyRequest(
-    { stateDir, token, ...(signal && { signal }) },
+    { stateDir, token, ephemeral, ...(signal && { signal }) },
     voucher && { voucher, store: (key) => storeAuthorityKey(stateDir, key) },
     { peers, kind, advice: callAdvice },
   );

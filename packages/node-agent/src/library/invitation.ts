@@ -77,6 +77,7 @@ function furtherAddresses(agent: Agent, { peers }: Membership): readonly string[
     .members()
     .filter(({ member, isGone }) => member !== agent.member && !isGone)
     .toSorted((a, b) => Number(b.connected) - Number(a.connected))
+    .toSorted((a, b) => Number(a.ephemeral ?? false) - Number(b.ephemeral ?? false))
     .flatMap(({ member, dial: [first] = [] }) => (first ? withMemberId(first, member) : []));
   return [...ofMembers.slice(0, maxFurtherAddresses), ...peers.slice(0, maxFurtherAddresses)];
 }

@@ -21,6 +21,7 @@ import { checkAgentOptions } from './setup/checkOptions.ts';
 import { buildStartInput, loadBootNonces } from './setup/start.ts';
 import { type OpenedState, openState } from './store/index.ts';
 import { startReducer } from './tasks/effects.ts';
+import { checkEphemeralOption } from './wording/ephemeral.ts';
 
 /** An item of the list that `startMember` takes. */
 export interface FeatureSpec {
@@ -87,6 +88,10 @@ export async function openParts(
   const loadRanges = specs.find((spec) => spec.namedRanges)?.namedRanges;
   const node = openNode(options, state, setup.audience ?? operatorAudience(), loadRanges);
   if (!node.ok) return node;
+  const { env, audience } = node.value;
+  const isEphemeral = env.replica.admissions.isEphemeral(state.key.member);
+  const markCheck = checkEphemeralOption(options.ephemeral, isEphemeral, audience.terms.kind);
+  if (!markCheck.ok) return markCheck;
   const parts = await assembleParts(node.value, setup.polls, memberTasks);
   if (!parts.ok) return parts;
   for (const spec of specs) {

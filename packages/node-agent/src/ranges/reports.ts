@@ -16,10 +16,11 @@ export function describePeers(peer: Peer): readonly PeerReport[] {
   return agent
     .members()
     .filter(({ member, isGone }) => !isGone && members.has(member) && admissions.isAdmitted(member))
-    .map(({ member, connected }) => ({
+    .map(({ member, connected, ephemeral }) => ({
       ...describePeer(peer, member),
       ranges: rangesByMember.get(member)?.map(({ prefix }) => prefix) ?? [],
       isReachable: !connected && isUnconnectedByDesign(ranges.node, member) ? undefined : connected,
+      ...(ephemeral && { ephemeral }),
     }));
 }
 

@@ -6,7 +6,13 @@ import { operatorAudience } from '../../member/audience.ts';
 import type { Agent, Log } from '../../member/index.ts';
 import { nextTurn } from '../../support/turns.ts';
 import { isManagedByUpCommand } from '../../support/upHost.ts';
-import { type Config, daemonOptions, nodeOptions, saveRecordedRoutes } from '../config/index.ts';
+import {
+  type Config,
+  daemonOptions,
+  joinOptions,
+  nodeOptions,
+  saveRecordedRoutes,
+} from '../config/index.ts';
 import { checkDiskConfirmation } from '../diskOverride.ts';
 import { agentOptions } from '../flagNames.ts';
 import { forgottenRefusal, rejoinIfForgotten, waitUntilRejoinable } from '../joining.ts';
@@ -30,7 +36,7 @@ interface DiskConfirmationFlags {
 export const agentCommand: CommandSpec = {
   usage: 'agent',
   help: 'run the agent of this host in the foreground',
-  options: [...nodeOptions, ...daemonOptions],
+  options: [...joinOptions, ...nodeOptions, ...daemonOptions],
   setUp: (command) => {
     command
       .option(

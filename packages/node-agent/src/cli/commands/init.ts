@@ -13,6 +13,7 @@ import {
 } from '../../containers/commands/poolWarnings.ts';
 import type { AgentKey } from '../../member/identity/keys/index.ts';
 import type { Founded } from '../../member/index.ts';
+import { refuseEphemeralFounder } from '../../member/wording/ephemeral.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { readInputText } from '../../support/inputFile.ts';
 import { addAuthorityOptions, getPassphrase, readKeyFromStream } from '../authority.ts';
@@ -80,6 +81,7 @@ export async function foundCluster(
   }: FoundingOptions = {},
 ): Promise<Result<Founded & { readonly token: string }>> {
   const { config, io } = context;
+  if (config.ephemeral) return refuseEphemeralFounder('run "hedgerow join TOKEN"');
   const { cluster, members, authorities, ...input } = config.newCluster;
   const pools = parsePools(input.pools);
   if (!pools.ok) return pools;

@@ -6,9 +6,11 @@ import { refusal } from '@hedgerow/core/internal/diagnostics';
 import { callAgent } from '../../api/index.ts';
 import type { Status } from '../../contract/status.ts';
 import type { Born } from '../../member/index.ts';
+import type { StoredMember } from '../../member/setup/storedMember.ts';
 import type { DamagedState } from '../../member/store/index.ts';
+import { checkEphemeralOption } from '../../member/wording/ephemeral.ts';
 import { formatList } from '../../support/text.ts';
-import { nodeOptions } from '../config/index.ts';
+import { joinOptions, nodeOptions } from '../config/index.ts';
 import { detectEnvironment, startAdvice } from '../environment.ts';
 import {
   addTokenOptions,
@@ -34,7 +36,7 @@ interface Flags {
 export const join: CommandSpec = {
   usage: 'join [token]',
   help: 'join a cluster with a token; pass - to read the token from standard input',
-  options: nodeOptions,
+  options: [...joinOptions, ...nodeOptions],
   setUp: (command) => {
     addTokenOptions(command);
     command.option(
@@ -108,8 +110,8 @@ async function requestAdmission(
       const precheck = checkBeforeJoin(context, token);
       if (!precheck.ok) return precheck;
       const joined = ifNeeded
-        ? await joinAgain(io, config.state, token, needsEncryption)
-        : await joinCluster({ stateDir: config.state, token });
+        ? await joinAgain(io, config, token, needsEncryption)
+        : await joinCluster({ stateDir: config.state, token, ephemeral: config.ephemeral });
       return isBrief && !joined.ok ? rewordConnectionRefusal(joined.error, token) : joined;
     },
     ...(ifNeeded ? { known: () => localMembership(context) } : {}),
@@ -163,7 +165,7 @@ Start it:  ${start}
  */
 export async function localMembership({
   config,
-}: CallerContext): Promise<Result<Born | undefined>> {
+}: CallerContext): Promise<Result<StoredMember | undefined>> {
   const status = await callAgent(config.run, 'GET /v1/status');
   if (status.ok) {
     const isRevoked = status.value.alarms.some(({ code }) => code === 'revoked');
@@ -186,7 +188,7 @@ const revokedText: string =
 /** Reports that this node is already a member. Refuses if the token is readable and belongs to another cluster. */
 async function printAlreadyMember(
   context: CommandContext,
-  existing: Born,
+  existing: StoredMember,
 ): Promise<Result<unknown>> {
   const { command, io } = context;
   const { member, network } = existing;
@@ -194,6 +196,12 @@ async function printAlreadyMember(
   if (!token.ok && token.error.code === 'usage') return token;
   const clusterMismatch = await reconnectIfSameCluster(context, network, token);
   if (clusterMismatch !== undefined) return clusterMismatch;
+  const markCheck = checkEphemeralOption(
+    context.config.ephemeral,
+    existing.ephemeral ?? false,
+    'host',
+  );
+  if (!markCheck.ok) return markCheck;
   return printResult(
     context,
     { member, network },
@@ -229,7 +237,7 @@ async function reconnectIfSameCluster(
 export const rejoin: CommandSpec = {
   usage: 'rejoin [token]',
   help: 'join as a new member after forget, leave or damage to the database, and archive the old state; pass - to read the token from standard input',
-  options: nodeOptions,
+  options: [...joinOptions, ...nodeOptions],
   setUp: (command) => {
     addTokenOptions(command);
     addWaitOption(command);
@@ -270,7 +278,7 @@ export const rejoin: CommandSpec = {
       isFile: tokenFile !== undefined,
       join: async (text) => {
         const precheck = checkBeforeJoin(context, text);
-        return precheck.ok ? joinAgain(io, stateDir, text) : precheck;
+        return precheck.ok ? joinAgain(io, config, text) : precheck;
       },
       onFirstRetry: (why) => io.err(`Cannot join yet, retrying for ${wait}: ${why}`),
       waitMs: waitMs.value,
@@ -299,19 +307,22 @@ async function checkToken(
 }
 
 /** The result of `rejoin` while the agent runs. It succeeds only if no rejoin is needed. */
-function reportRunningMember(
-  context: CommandContext,
-  { member, network, alarms }: Status,
-): Result<unknown> {
+function reportRunningMember(context: CommandContext, status: Status): Result<unknown> {
+  const { member, alarms } = status;
   const removalAlarm = alarms.find(({ code }) => code === 'forgotten' || code === 'revoked');
   if (removalAlarm?.code === 'revoked') return refuse('revoked', revokedText);
   if (alarms.some(({ code }) => code === 'rolled-back'))
     return refusal('rolled-back', 'rejoin', { member });
-  if (removalAlarm === undefined) return printStillMember(context, { member, network });
+  if (removalAlarm === undefined) return printStillMember(context, status);
   return refusal('agent-runs', 'rejoin', { detail: removalAlarm.message });
 }
 
-function printStillMember(context: CommandContext, { member, network }: Born): Result<unknown> {
+function printStillMember(
+  context: CommandContext,
+  { member, network, ephemeral }: StoredMember,
+): Result<unknown> {
+  const markCheck = checkEphemeralOption(context.config.ephemeral, ephemeral ?? false, 'host');
+  if (!markCheck.ok) return markCheck;
   return printResult(
     context,
     { member, network },

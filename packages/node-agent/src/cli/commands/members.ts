@@ -152,9 +152,9 @@ export function membersText(
   const sorted = [...members].sort((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1));
   return tableWithHeader(
     ['NAME', 'ROLE', 'STATE', 'ADMITTED BY', 'ID'],
-    sorted.map(({ member, name, role, connected, isGone, by, byName }) => [
+    sorted.map(({ member, name, role, ephemeral, connected, isGone, by, byName }) => [
       name || '(not started yet)',
-      role,
+      ephemeral ? `${role}, ephemeral` : role,
       isGone ? 'left or forgotten' : connected ? 'connected' : unconnectedText(member),
       by === undefined ? 'founder' : byName || shortId(by),
       shortId(member),

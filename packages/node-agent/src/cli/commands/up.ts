@@ -2,7 +2,7 @@
 
 import type { Command } from 'commander';
 import { defaultUpMode } from '../../network/index.ts';
-import { daemonOptions, initOptions, nodeOptions } from '../config/index.ts';
+import { daemonOptions, initOptions, joinOptions, nodeOptions } from '../config/index.ts';
 import { addTokenOptions, addWaitOption } from '../joining.ts';
 import { collectRepeatedFlag } from '../options.ts';
 import { releaseDurableFlag } from './departures.ts';
@@ -19,7 +19,7 @@ const upDefaults: Readonly<Record<string, string>> = {
 export const upCommand: CommandSpec = {
   usage: 'up [token]',
   help: 'set up this host: create a cluster or join one with a token, start the agent, and create a network for each container runtime',
-  options: [...initOptions, ...nodeOptions, ...daemonOptions].map((option) => {
+  options: [...initOptions, ...joinOptions, ...nodeOptions, ...daemonOptions].map((option) => {
     const upDefault = upDefaults[option.key];
     return upDefault === undefined ? option : { ...option, otherwise: upDefault };
   }),

@@ -10,6 +10,7 @@ export {
   defaultText,
   envVariableName,
   initOptions,
+  joinOptions,
   keysOf,
   nodeOptions,
   type OptionSpec,

@@ -28,6 +28,7 @@ import * as types from './values.ts';
 type AgentKeyWithDefault =
   'listen' | 'advertise' | 'name' | 'zone' | 'routes' | 'leakCollection' | 'tuning';
 type AgentKeyWithoutDefault =
+  | 'ephemeral'
   | 'preserveSource'
   | 'forwarding'
   | 'masqueradeNetwork'
@@ -213,6 +214,18 @@ export const nodeOptions: readonly OptionSpec[] = [
     otherwise: 'with a tunnel, the advertised address; otherwise detected from the interfaces',
     field: 'nodeAddress',
     agent: 'nodeAddresses',
+  },
+];
+
+/** Options of a join. The member keeps them for life, so `up` does not store them. */
+export const joinOptions: readonly OptionSpec[] = [
+  {
+    key: 'ephemeral',
+    kind: 'switch',
+    schema: z.boolean(),
+    help: 'join as a host that may vanish at any time: it has no vote on pools, and guards no other host while three lasting ones exist. It stays ephemeral until it leaves',
+    field: 'ephemeral',
+    agent: 'ephemeral',
   },
 ];
 
@@ -439,6 +452,7 @@ export const daemonOptions: readonly OptionSpec[] = [
 export const allOptions: readonly OptionSpec[] = [
   ...commonOptions,
   ...initOptions,
+  ...joinOptions,
   ...nodeOptions,
   ...daemonOptions,
 ];

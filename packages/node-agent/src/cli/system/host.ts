@@ -4,6 +4,7 @@ import type { Address } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { PoolReport } from '../../contract/pools.ts';
 import type { Born } from '../../member/index.ts';
+import type { StoredMember } from '../../member/setup/storedMember.ts';
 import type { JoinTerms } from '../joining.ts';
 
 /** The text of a file, or the target of a symbolic link. */
@@ -48,7 +49,7 @@ export interface Host {
 /** The node of this host: its agent, its state directory and its run directory. */
 export interface LocalNode {
   /** Returns this host's member, unless it has left the cluster. It needs no agent. Code: `revoked`. */
-  currentMember(): Promise<Result<Born | undefined>>;
+  currentMember(): Promise<Result<StoredMember | undefined>>;
   /** Returns this host's member, even if it has left or was removed. Needs no agent. */
   lastMember(): Promise<Result<LocalMember | undefined>>;
   /** Returns the member if its database is corrupt or missing. Its cluster id is empty unless an agent has run since the boot. */

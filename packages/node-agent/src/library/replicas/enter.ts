@@ -13,7 +13,7 @@ import { addressOf, isOnLoopback } from './list.ts';
 import type { PollResults } from './messages.ts';
 import { pollReplicas } from './poll.ts';
 import { startOnOwnPort } from './ports.ts';
-import type { LocalReplica } from './self.ts';
+import { checkEphemeralIsUnlisted, type LocalReplica } from './self.ts';
 import { retryUntilDone } from './waiting.ts';
 
 type ReleasePort = () => Promise<void>;
@@ -24,6 +24,8 @@ const foundingDelayMs = 15_000;
 const loopbackFoundingDelayMs = 5_000;
 /** An entry that does not resolve may be this peer's own. It waits this many milliseconds before it joins as unlisted. */
 const ownEntryTimeoutMs = 10_000;
+/** Only an operator can resolve these refusals of an ephemeral peer. */
+const finalEphemeralCauses = ['too-old', 'version-unknown', 'bad-option'];
 
 /** Waits until the state directory has a member. Returns the function that frees the port for the agent. */
 export async function enterCluster(
@@ -96,6 +98,8 @@ async function tryFoundOrJoin(
   const { notes, entries, start, log } = self;
   const announcedEntry = notes.value.entry;
   const poll = await pollReplicas(self, signal, { wantsInvitation: true });
+  const listedCheck = checkEphemeralIsUnlisted(self);
+  if (!listedCheck.ok) return listedCheck;
   const step = chooseFoundOrJoin(poll, start, peerFacts(self, poll, sinceMs));
   if (step.type === 'wait') return step.why;
   // The members must learn this replica's entry before it joins, or they could not remove it after another lost volume.
@@ -116,10 +120,13 @@ async function tryFoundOrJoin(
   if (!invitation.ok) return invitation;
   const peers = entries.filter((entry) => entry !== announcedEntry).map(addressOf);
   const joined = await joinInvited(
-    { stateDir: initOptions.stateDir, peers, signal },
+    { stateDir: initOptions.stateDir, peers, signal, ephemeral: self.options.ephemeral },
     invitation.value,
     self.role.kind,
   );
   if (joined.ok) return ok(undefined);
-  return joined.error.code === 'storage' ? joined : joined.error.message;
+  const { code, cause = code, message } = joined.error;
+  const isFinal =
+    code === 'storage' || (self.options.ephemeral && finalEphemeralCauses.includes(cause));
+  return isFinal ? joined : message;
 }

@@ -20,7 +20,7 @@ import { enterCluster } from './enter.ts';
 import { addressOf, type ReplicaList } from './list.ts';
 import { pollReplicas } from './poll.ts';
 import { replacementEntries, startOnOwnPort } from './ports.ts';
-import { createLocalReplica, type LocalReplica } from './self.ts';
+import { checkEphemeralIsUnlisted, createLocalReplica, type LocalReplica } from './self.ts';
 import { retryUntilDone } from './waiting.ts';
 
 /** A replica that reopens waits at most this many milliseconds to learn whether it was removed meanwhile. */
@@ -66,7 +66,7 @@ async function tryOpenReplica(
   const mustWait = isNew || self.notes.value.isFounding;
   const ready = mustWait
     ? await retryUntilDone(self, signal, () => checkJoined(self, agent, signal))
-    : ok(undefined);
+    : await checkReopened(self, signal);
   if (!ready.ok) {
     if (agent.leaving().state === 'left') await sleep(lingerAfterLeaveMs);
     await agent.stop();
@@ -139,6 +139,13 @@ async function start(
   await release?.();
   const isUnlisted = !started.ok && started.error.code === 'not-listed';
   return isUnlisted && self.role.kind === 'peer' ? startAt(defaultListen) : started;
+}
+
+/** The list may have gained an entry for an ephemeral peer, which can find that entry only while it listens. */
+async function checkReopened(self: LocalReplica, signal: AbortSignal): Promise<Result<void>> {
+  if (!self.options.ephemeral) return ok(undefined);
+  await pollReplicas(self, AbortSignal.any([signal, AbortSignal.timeout(removalCheckTimeoutMs)]));
+  return checkEphemeralIsUnlisted(self);
 }
 
 /** Succeeds once this replica votes, and the founding of its cluster is complete. Otherwise says what is missing. */

@@ -1,7 +1,7 @@
 /** The state of one start of a listed replica. */
 
 import { hkdfSync, randomUUID } from 'node:crypto';
-import { ok, type Result } from '@hedgerow/core';
+import { ok, type Result, refuse } from '@hedgerow/core';
 import type { AgentOptions } from '../../contract/agent.ts';
 import { type Log, silentLog } from '../../contract/log.ts';
 import type { PollKeys } from '../../member/transport/types.ts';
@@ -26,6 +26,16 @@ export interface LocalReplica {
   running?: RunningMember;
   /** What an unlisted peer has told this replica while it had no agent. It proves that a cluster exists. */
   offer?: Offer;
+}
+
+/** Refuses the option `ephemeral` if a poll has found this peer at an entry of the list. Code: `bad-option`. */
+export function checkEphemeralIsUnlisted({ options, entries, notes }: LocalReplica): Result<void> {
+  const { entry = '' } = notes.value;
+  if (!options.ephemeral || !entries.includes(entry)) return ok(undefined);
+  return refuse(
+    'bad-option',
+    `\`replicas\` lists this peer as ${entry}, and a listed peer must be a lasting member. Omit \`ephemeral\`, or remove that entry from the list.`,
+  );
 }
 
 /** Reads the replica's notes, and derives its keys. Code: `state-io`. */

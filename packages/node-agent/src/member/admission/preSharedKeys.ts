@@ -5,8 +5,10 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
+import type { Env } from '@hedgerow/core/internal/cluster';
 import { compareBytes, type MemberId } from '@hedgerow/core/internal/crypto';
 import type { Replica } from '@hedgerow/core/internal/replica';
+import type { Log } from '../../contract/log.ts';
 import {
   type KeyRing,
   readKeyRing,
@@ -16,7 +18,6 @@ import {
 } from '../identity/keys/index.ts';
 import type { OpenedState } from '../store/index.ts';
 import type { Transport } from '../transport/index.ts';
-import type { JoinContext } from './answerJoin.ts';
 
 const keyRingNoteName = 'pre-shared keys';
 const tokenPskNoteName = 'pre-shared key of a token';
@@ -26,7 +27,11 @@ const tokenPskNoteName = 'pre-shared key of a token';
  */
 const maxMissedRotations = 1024;
 
-type KeyDependencies = Pick<JoinContext, 'state' | 'env' | 'log'>;
+interface KeyDependencies {
+  readonly state: OpenedState;
+  readonly env: Env;
+  readonly log: Log;
+}
 
 /** A list of keys with its signer. `encodedRing` is the signed encoding that members exchange. */
 interface SignedKeyRing {

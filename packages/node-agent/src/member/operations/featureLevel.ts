@@ -64,8 +64,14 @@ export async function requestLevel(parts: Parts, feature: string): Promise<Resul
     timeoutMs: followWaitMs,
     intervalMs: pollMs,
   });
-  if (hasHighestLevel(parts)) return ok(undefined);
-  return refuseUnreachable(parts, feature, membersBelowLevel(parts));
+  return hasHighestLevel(parts) ? ok(undefined) : refuseUnconfirmedLevel(parts, feature);
+}
+
+/** Names the members that `requestLevel` waits for. Code: `version-unknown`. */
+export function refuseUnconfirmedLevel(parts: Parts, feature: string): ReturnType<typeof refuse> {
+  const others = membersBelowLevel(parts).filter((each) => each !== parts.shell.state.member);
+  const unconnected = others.filter((each) => parts.transport.versionOf(each) === undefined);
+  return refuseUnreachable(parts, feature, unconnected.length > 0 ? unconnected : others);
 }
 
 /** The members that have not announced the level, including those that were admitted and never started. */
@@ -110,7 +116,7 @@ function refuseUnreachable(
   parts: Parts,
   feature: string,
   members: readonly MemberId[],
-): Result<never> {
+): ReturnType<typeof refuse> {
   return refuse(
     'version-unknown',
     `${feature} needs every member to confirm its version once, and ${namesOf(parts, members)} did not answer. Start the agent there, or ${parts.audience.advice.removeOutdated}`,

@@ -18,6 +18,7 @@ import type { MethodContext } from './guard.ts';
 import { revokedSelfMessage } from './members.ts';
 import { proposerOf, runPolls } from './poolPolls.ts';
 import { planPoolChange, poolReport } from './pools.ts';
+import { checkHasPoolVoter } from './poolVoters.ts';
 
 /** A call of `Agent.preparePool`. */
 interface ChangeRequest {
@@ -74,6 +75,8 @@ async function prepareChange(
   if (revokedMessage !== undefined) return refuse('revoked', revokedMessage);
   const preview = planRequest(parts, request);
   if (!preview.ok && !isSame(preview)) return preview;
+  const voterCheck = checkHasPoolVoter(parts);
+  if (!voterCheck.ok) return voterCheck;
   const unused =
     preview.ok && !request.isRetry ? await checkOpenedUnused(parts, preview.value) : ok(undefined);
   if (!unused.ok) return unused;

@@ -6,7 +6,8 @@ import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { AgentOptions } from '../../contract/agent.ts';
 import { detach } from '../../support/bugs.ts';
 import { createPublishLimitCheck, sendRevocation } from '../admission/access.ts';
-import { answerJoin, explainNonMember } from '../admission/answerJoin.ts';
+import { explainNonMember } from '../admission/answerJoin.ts';
+import { createJoinHandler } from '../admission/joinHandler.ts';
 import { alarmFor } from '../audience.ts';
 import { createTransport, defaultListen, type Transport } from '../transport/index.ts';
 import type { DialFault, TransportOptions } from '../transport/types.ts';
@@ -77,7 +78,7 @@ export async function openTransport(
       rejectionReason: (peer) => explainNonMember(node, peer),
       onKeys: (from, encodedRing) => exchangeKeyRing(preSharedKeys, transport, from, encodedRing),
       ...requestHandlers(currentHandlers),
-      onJoin: (peer, question, remoteAddress) => answerJoin(parts(), peer, question, remoteAddress),
+      onJoin: createJoinHandler(parts),
       onMessage: (from, message) => {
         guests.onMessage(from, message);
         // Grants are subject to the sender's publishing limit too, because this node would publish their records.

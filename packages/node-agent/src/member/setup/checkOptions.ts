@@ -50,6 +50,7 @@ const optionSchemas: OptionSchemas<AgentOptions> = {
     .optional(),
   peers: optional.strings,
   name: optional.string,
+  ephemeral: optional.boolean,
   zone: string
     .refine(
       isValidZone,

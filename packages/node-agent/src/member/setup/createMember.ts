@@ -28,21 +28,23 @@ export interface Born {
   readonly network: NetworkId;
 }
 
-/** The data about its cluster with which a new member is created. */
-interface NewMemberData {
+/** The data about its cluster with which a new member is created. @internal */
+export interface NewMemberData {
   readonly genesis: Genesis;
   readonly psk: Uint8Array;
   /** The multiaddrs at which the new member can dial existing members. */
   readonly dial: readonly string[];
   /** The first entries of the member's log: its proof of membership or, for a founder, its fence statements. */
   readonly proof: readonly SignedEntry[];
+  /** True if the proof marks the member as ephemeral. */
+  readonly ephemeral?: boolean;
 }
 
 /** Creates the state of a new member. A failure leaves nothing behind. @internal */
 export function createMember(
   stateDir: string,
   key: AgentKey,
-  { genesis, psk, dial, proof }: NewMemberData,
+  { genesis, psk, dial, proof, ephemeral = false }: NewMemberData,
 ): Result<Born> {
   const { member } = key;
   const network = networkIdOf(genesis);
@@ -61,6 +63,7 @@ export function createMember(
     storeId,
     register,
     updates: proof.length === 0 ? [] : [initialUpdate(genesis, key, storeId, proof)],
+    ephemeral,
   };
   const created = createState(stateDir, key, contents);
   if (!created.ok) return created;

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { MemberKind } from '@hedgerow/core/internal/diagnostics';
-import { decodeGenesis, highestLevel, provesAdmission } from '@hedgerow/core/internal/membership';
+import { Admissions, decodeGenesis, highestLevel } from '@hedgerow/core/internal/membership';
 import { checkAbsolute } from '../../support/absolute.ts';
 import { rmdirDurably } from '../../support/disk.ts';
 import {
@@ -30,8 +30,9 @@ import {
   prepareKey,
 } from '../store/index.ts';
 import type { JoinQuestion } from '../transport/index.ts';
+import type { Welcome } from '../transport/joinExchange.ts';
 import type { Reader } from '../wording/advice.ts';
-import { type Born, createMember } from './createMember.ts';
+import { type Born, createMember, type NewMemberData } from './createMember.ts';
 import { resolveStagedCluster } from './initCluster.ts';
 
 /** Options of `joinCluster`. */
@@ -40,6 +41,8 @@ export interface JoinOptions {
   readonly stateDir: string;
   /** A token from `Agent.createToken` or `hedgerow token create`. */
   readonly token: string;
+  /** Joins as a member that may vanish at any time. It has no vote on pools, and guards no other while three lasting members exist. Default: false. */
+  readonly ephemeral?: boolean | undefined;
   /** Wall clock; for tests. */
   readonly nowMs?: number;
   /** Cancels the join with code `aborted`. A sponsor may already have admitted this node; a retry then joins as the same member. */
@@ -49,6 +52,7 @@ export interface JoinOptions {
 const optionSchemas: OptionSchemas<JoinOptions> = {
   stateDir: required.string,
   token: required.string,
+  ephemeral: optional.boolean,
   nowMs: optional.number,
   signal: optional.signal,
 };
@@ -82,9 +86,9 @@ export async function joinWithKeyRequest(
 ): Promise<Result<Born>> {
   const checked = checkJoin(options);
   if (!checked.ok) return checked;
-  const { stateDir, nowMs = Date.now(), signal } = options;
+  const { stateDir, ephemeral = false, nowMs = Date.now(), signal } = options;
   // Import the transport on demand, so that a program that never connects to members does not load it.
-  const { requestJoin } = await import('../transport/index.ts');
+  const { requestJoinWithRetries } = await import('../transport/index.ts');
   const stateDirCheck = checkStateDirUnused(stateDir);
   if (!stateDirCheck.ok) return stateDirCheck;
   const token = decodeToken(options.token);
@@ -100,7 +104,7 @@ export async function joinWithKeyRequest(
     return refuse('token-member', `${wrongBearerText(invitation, member)}. Nothing was changed.`);
   }
   const cleanUp = prepareCleanup(stateDir);
-  const joinReply = await requestJoin({
+  const joinReply = await requestJoinWithRetries({
     dial: [...new Set([...dial, ...peers])],
     psk,
     advice,
@@ -110,6 +114,7 @@ export async function joinWithKeyRequest(
       level: highestLevel,
       kind,
       needsEncryption,
+      ephemeral,
       ...(request && { voucher: request.voucher }),
     },
     ...(signal === undefined ? {} : { signal }),
@@ -124,20 +129,43 @@ export async function joinWithKeyRequest(
     if (!joinReply.error.isUnheard) cleanUp();
     return { ok: false, error: withExpiryHint(joinReply.error, invitation.expiresAtMs, nowMs) };
   }
-  const genesis = decodeGenesis(joinReply.value.genesis);
+  const admission = readAdmission(joinReply.value, member, options.ephemeral);
+  if (!admission.ok) return admission;
+  const { authority } = joinReply.value;
+  const stored = authority && request?.store(keyFromSeed(authority));
+  if (stored?.ok === false) return stored;
+  return createMember(stateDir, key.value, { ...admission.value, psk, dial });
+}
+
+/** Checks that the welcome proves the membership, with the mark that the option `ephemeral` asks for. */
+function readAdmission(
+  welcome: Welcome,
+  member: MemberId,
+  ephemeral: boolean | undefined,
+): Result<Pick<NewMemberData, 'genesis' | 'proof' | 'ephemeral'>> {
+  const genesis = decodeGenesis(welcome.genesis);
   if (!genesis.ok) return genesis;
-  const proof = joinReply.value.proof.flatMap((bytes) => readMemberEntry(bytes, verify) ?? []);
-  if (!provesAdmission(genesis.value, member, proof)) {
+  const proof = welcome.proof.flatMap((bytes) => readMemberEntry(bytes, verify) ?? []);
+  const admissions = new Admissions(genesis.value);
+  for (const entry of proof) admissions.add(entry);
+  if (!admissions.isAdmitted(member)) {
     return refuse(
       'not-admitted',
       'The host that answered may not admit others, so the cluster would reject this host. Nothing ' +
         'was changed; create a new token on a founder or a sponsor.',
     );
   }
-  const { authority } = joinReply.value;
-  const stored = authority && request?.store(keyFromSeed(authority));
-  if (stored?.ok === false) return stored;
-  return createMember(stateDir, key.value, { genesis: genesis.value, psk, dial, proof });
+  const isMarked = admissions.isEphemeral(member);
+  if (isMarked !== (ephemeral ?? isMarked)) return refuseOtherMark(member, isMarked);
+  return ok({ genesis: genesis.value, proof, ephemeral: isMarked });
+}
+
+/** The key was a member before this request, as after an attempt whose answer was lost. */
+function refuseOtherMark(member: MemberId, isMarked: boolean): Result<never> {
+  return refuse(
+    'bad-option',
+    `The key in \`stateDir\` already belongs to ${isMarked ? 'an ephemeral' : 'a lasting'} member, ${member}, which cannot change. Omit \`ephemeral\`, or remove that member and join with an empty \`stateDir\`.`,
+  );
 }
 
 function checkJoin(options: JoinOptions): Result<unknown> {

@@ -7,20 +7,28 @@ import { decodeToken } from '../identity/token/index.ts';
 import { checkStateDirUnused } from '../store/index.ts';
 import { type Born, readExistingMember } from './createMember.ts';
 import { type JoinOptions, joinWithKeyRequest } from './joinCluster.ts';
-import { archiveMember, finishStateReplacement, stagingPath } from './storedMember.ts';
+import {
+  archiveMember,
+  finishStateReplacement,
+  readStoredMember,
+  stagingPath,
+} from './storedMember.ts';
 
 /**
  * Joins as a new member. If the state directory has an ended member, the new one joins in a subfolder first, so a
  * refusal changes nothing. The old state then moves to `former`, replacing what was there; a damaged state gets a
- * folder of its own. Codes: those of `joinCluster`.
+ * folder of its own. Without `ephemeral`, the new member is as the old one was. Codes: those of `joinCluster`.
  */
 export async function joinAsNewMember(
   options: JoinOptions,
   needsEncryption = false,
 ): Promise<Result<Born>> {
   const { stateDir, token } = options;
+  const ephemeral = options.ephemeral ?? wasEphemeral(stateDir);
   const joinInto = (directory: string): Promise<Result<Born>> =>
-    joinWithKeyRequest({ ...options, stateDir: directory }, undefined, { needsEncryption });
+    joinWithKeyRequest({ ...options, ephemeral, stateDir: directory }, undefined, {
+      needsEncryption,
+    });
   if (checkStateDirUnused(stateDir).ok) return joinInto(stateDir);
   const stagingDir = stagingPath(stateDir);
   const stagedMember = existsSync(stagingDir) ? readExistingMember(stagingDir) : ok(undefined);
@@ -35,4 +43,10 @@ export async function joinAsNewMember(
   const archived = archiveMember(stateDir);
   const moved = archived.ok ? finishStateReplacement(stateDir) : archived;
   return moved.ok ? newMember : moved;
+}
+
+function wasEphemeral(stateDir: string): boolean {
+  if (checkStateDirUnused(stateDir).ok) return false;
+  const stored = readStoredMember(stateDir);
+  return stored.ok && stored.value?.ephemeral === true;
 }

@@ -8,6 +8,7 @@ import {
   archiveDamagedState,
   checkStateDirUnused,
   damagedState,
+  ephemeralNoteKey,
   moveState,
   openState,
 } from '../store/index.ts';
@@ -16,6 +17,7 @@ import { type Born, readExistingMember } from './createMember.ts';
 /** The member of a state directory. `end` is set if its membership has ended. */
 export interface StoredMember extends Born {
   readonly end?: MembershipEnd;
+  readonly ephemeral?: true;
 }
 
 /** Returns the member that the state directory belongs to, if any. Codes: those of `openState`. */
@@ -28,8 +30,15 @@ export function readStoredMember(stateDir: string): Result<StoredMember | undefi
   const { key, store } = state.value;
   const born = { member: key.member, network: store.identity.network };
   const end = readMembershipEnd(state.value);
+  const mark = store.note(ephemeralNoteKey);
   store.close();
-  return end.ok ? ok({ ...born, ...(end.value && { end: end.value }) }) : end;
+  if (!end.ok) return end;
+  if (!mark.ok) return mark;
+  return ok({
+    ...born,
+    ...(end.value && { end: end.value }),
+    ...(mark.value !== undefined && { ephemeral: true }),
+  });
 }
 
 /** The folder that keeps the state of a replaced member. */

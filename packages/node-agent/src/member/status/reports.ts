@@ -97,6 +97,7 @@ export function statusOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>
     cluster: genesis.cluster,
     network: state.store.identity.network,
     zone: parts.options.zone ?? '',
+    ...(env.replica.admissions.isEphemeral(node.member) && { ephemeral: true }),
     version,
     upMs: Math.round(performance.now() - parts.startedMs),
     listen: listenAddresses(parts.options),
@@ -188,6 +189,7 @@ function peersOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>): reado
       ...(durable > 0 && { durable }),
       ...(isDeparted ? { gone: isDeparted } : {}),
       ...(isUnconnected ? { apart: isUnconnected } : {}),
+      ...(admissions.isEphemeral(member) && { ephemeral: true as const }),
       ...(revoked ? { revoked } : {}),
     };
     const peer = { member, name, connected, lastHeardMs, ...flags };

@@ -2,7 +2,9 @@
 import { randomBytes } from 'node:crypto';
 import { readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import type { DatabaseSync } from 'node:sqlite';
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { highestLevel } from '@hedgerow/core/internal/membership';
 import { createDurably, linkDurably, removeDurably } from '../../support/disk.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import {
@@ -13,8 +15,9 @@ import {
   tryStorage,
 } from './database.ts';
 import { writeMeta } from './meta.ts';
+import { createNoteMethods, ephemeralNoteKey } from './notes.ts';
 import { createRegisterRow } from './registerRow.ts';
-import { createTablesSql } from './schema.ts';
+import { createTablesSql, markLevel } from './schema.ts';
 import { databasePath } from './store.ts';
 import type { NewStoreContents } from './types.ts';
 import { insertUpdateSql } from './updateLog.ts';
@@ -51,16 +54,22 @@ function buildStore(tempPath: string, contents: NewStoreContents): StorageResult
   if (!opened.ok) return opened;
   const database = opened.value;
   try {
-    return transactDurably(database, tempPath, () => {
+    const built = transactDurably(database, tempPath, () => {
       database.exec(createTablesSql);
       writeMeta(database, contents.storeId, contents);
       createRegisterRow(database, tempPath, contents.member).write(contents.register);
       const insert = database.prepare(insertUpdateSql);
       for (const bytes of contents.updates) insert.run({ bytes });
     });
+    return built.ok && contents.ephemeral ? markEphemeral(database, tempPath) : built;
   } finally {
     database.close();
   }
+}
+
+function markEphemeral(database: DatabaseSync, path: string): StorageResult<void> {
+  const noted = createNoteMethods(database, path).putNotes({ [ephemeralNoteKey]: 'yes' });
+  return noted.ok ? markLevel(database, path, highestLevel) : noted;
 }
 
 function removeTempFiles(tempPath: string): void {

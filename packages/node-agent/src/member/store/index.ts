@@ -5,7 +5,7 @@ export { lockDirectory, refuseAlreadyOpen } from './directoryLock.ts';
 export { renewMarker, wasCopied } from './marker.ts';
 export { newStoreId } from './meta.ts';
 export { archiveDamagedState, type DamagedState, damagedState, moveState } from './moveState.ts';
-export { importedNameNoteKey } from './notes.ts';
+export { ephemeralNoteKey, importedNameNoteKey } from './notes.ts';
 export { repeatedRecoveryFlags, storeRecoveryFlags } from './overrides.ts';
 export { isDiskFull } from './preallocation.ts';
 export { exportedSchemaVersion, readSchemaVersion, v010SchemaVersion } from './schema.ts';

@@ -44,5 +44,8 @@ export function createNoteMethods(
   };
 }
 
+/** The note that marks an ephemeral member for commands that run without its agent. */
+export const ephemeralNoteKey = 'ephemeral';
+
 /** The note with the name that a node had in its 0.1.0 cluster. That name applies while no `name` is configured. */
 export const importedNameNoteKey = 'imported name';

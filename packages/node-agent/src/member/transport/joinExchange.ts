@@ -2,8 +2,8 @@
 // proved its key when it connected, and the handler decides whether to admit it.
 //
 // Question: CBOR `[network, invitation or null, proof or null]`, followed in version 4 by the joining node's feature
-// level, its voucher or null, its kind, and whether it needs encryption. An agent of an earlier release falls back to
-// version 2, which has no level, and is told to upgrade.
+// level, its voucher or null, its kind, and whether it needs encryption. Version 5 adds whether it is ephemeral. An
+// agent of an earlier release falls back to version 2, which has no level, and is told to upgrade.
 // Answer: CBOR, see `JoinAnswer`.
 
 import { createHash } from 'node:crypto';
@@ -32,6 +32,7 @@ const requestSchema = z.tuple([
   bytes.nullable().optional(),
   z.enum(['host', 'replica', 'peer']).optional(),
   z.boolean().optional(),
+  z.boolean().optional(),
 ]);
 const answerSchema: z.ZodType<JoinAnswer> = z.discriminatedUnion('kind', [
   z.strictObject({
@@ -55,13 +56,13 @@ export type Welcome = Extract<JoinAnswer, { kind: 'welcome' }>;
 /** Reads a join request from the stream, and sends this member's answer. It never throws. */
 export async function answerJoin(
   stream: Stream,
-  answer: (question: JoinQuestion) => JoinAnswer,
+  answer: (question: JoinQuestion) => JoinAnswer | Promise<JoinAnswer>,
 ): Promise<void> {
   try {
     const signal = AbortSignal.timeout(exchangeTimeoutMs);
     const frames = lpStream(stream, { maxDataLength: maxQuestionBytes, maxBufferSize: 4096 });
     const decoded = decode((await frames.read({ signal })).subarray(), { strict: true });
-    const [network, invitation, proof, level, voucher, kind, needsEncryption] =
+    const [network, invitation, proof, level, voucher, kind, needsEncryption, ephemeral] =
       requestSchema.parse(decoded);
     const question = {
       network,
@@ -71,8 +72,9 @@ export async function answerJoin(
       ...(voucher && { voucher }),
       ...(kind && { kind }),
       ...(needsEncryption && { needsEncryption }),
+      ...(ephemeral && { ephemeral }),
     };
-    await frames.write(encode(answer(question)), { signal });
+    await frames.write(encode(await answer(question)), { signal });
     await stream.close({ signal });
   } catch (error) {
     stream.abort(error as Error);
@@ -93,12 +95,14 @@ export async function sendJoinRequest(
     voucher,
     kind = 'host',
     needsEncryption = false,
+    ephemeral = false,
   }: JoinQuestion,
 ): Promise<Result<Exclude<JoinAnswer, { kind: 'other-network' }>, Refusal<DialFault>>> {
   try {
     const signal = AbortSignal.timeout(exchangeTimeoutMs);
     const frames = lpStream(stream, { maxDataLength: maxAnswerBytes });
     const extraFields = level === undefined ? [] : [level, voucher ?? null, kind, needsEncryption];
+    if (ephemeral) extraFields.push(true);
     await frames.write(encode([network, invitation ?? null, proof ?? null, ...extraFields]), {
       signal,
     });

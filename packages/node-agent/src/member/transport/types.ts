@@ -45,6 +45,8 @@ export interface JoinQuestion {
   readonly kind?: MemberKind;
   /** True if the node must not join a cluster that sends container traffic in clear text. */
   readonly needsEncryption?: boolean;
+  /** True if the node must be admitted as an ephemeral member. */
+  readonly ephemeral?: boolean;
 }
 
 /** An agent for containers, a replica of `openIpam` or a peer of `openRanges`. */
@@ -104,7 +106,11 @@ interface TransportHandlers {
   /** The reason to send a connected non-member for rejecting it. */
   rejectionReason(peer: MemberId): string;
   /** A node asks to join, or whether it is known here. `remoteIp` is the IP address at its end of the connection. */
-  onJoin(peer: MemberId, question: JoinQuestion, remoteIp: string): JoinAnswer;
+  onJoin(
+    peer: MemberId,
+    question: JoinQuestion,
+    remoteIp: string,
+  ): JoinAnswer | Promise<JoinAnswer>;
   /** A member sent the signed list of pre-shared keys; see `sendKeys`. */
   onKeys(from: MemberId, keyRing: Uint8Array): void;
   /** A member forwarded an order about this node; see `orderLeave`. The handler must check who signed it. */

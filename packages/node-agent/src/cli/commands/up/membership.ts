@@ -1,6 +1,7 @@
 /** The first step of `up`: create a cluster, join one, or remain a member. */
 
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { checkEphemeralOption, refuseEphemeralFounder } from '../../../member/wording/ephemeral.ts';
 import { initOptions } from '../../config/index.ts';
 import { defaultStateDir } from '../../config/paths.ts';
 import { type Host, systemctl } from '../../system/host.ts';
@@ -32,6 +33,8 @@ export interface MembershipFacts {
   readonly state: 'new' | 'member' | 'left' | 'removed';
   /** The id of the member's cluster. */
   readonly cluster?: string;
+  /** Present for an ephemeral member. */
+  readonly ephemeral?: true;
   /** True if the member's agent may have run. */
   readonly hasAgentRun: boolean;
   /** Other hosts may still allocate from these pools, whose cluster this host abandoned with `down --force`. */
@@ -62,6 +65,7 @@ export async function gatherMembership(
   return ok({
     state: last.ok && last.value?.end ? 'removed' : 'member',
     cluster: member.value.network,
+    ...(member.value.ephemeral && { ephemeral: true }),
     hasAgentRun: ownPaths(host).length > 0 || node.hasRunSinceBoot(),
   });
 }
@@ -82,7 +86,7 @@ export function planMembership(
   facts: MembershipFacts,
   used: readonly UsedRange[],
 ): Result<Plan> {
-  const { token, pools, flags, missedToken } = request;
+  const { token, pools, flags, missedToken, ephemeral } = request;
   if (facts.state === 'removed') return removedRefusal;
   const cluster = facts.cluster ?? token?.cluster;
   if (cluster === undefined && missedToken !== undefined)
@@ -90,12 +94,17 @@ export function planMembership(
       'usage',
       `${missedToken}. To join a cluster, correct this or use --token-file. To found a new one, unset the variable. Nothing was changed.`,
     );
+  if (cluster === undefined && ephemeral) return refuseEphemeralFounder('pass a token');
   if (cluster === undefined) return planFounding(pools, facts, used);
   if (token && token.cluster !== cluster)
     return refuse(
       'other-network',
       `This host is a member of another cluster (${shortClusterId(cluster)}) than the token's (${shortClusterId(token.cluster)}). To move it, run "hedgerow down" first. To stay, pass no token and unset HEDGEROW_TOKEN. Nothing was changed.`,
     );
+  if (facts.state === 'member') {
+    const markCheck = checkEphemeralOption(ephemeral, facts.ephemeral ?? false, 'host');
+    if (!markCheck.ok) return markCheck;
+  }
   const notices = initOptions
     .filter(({ key }) => flags[key] !== undefined)
     .map(({ key }) => `warning: --${key} applies only to a new cluster, so it has no effect now`);

@@ -32,6 +32,8 @@ export interface UpRequest {
   readonly publicAddress?: string | undefined;
   /** True if `up` itself chose WireGuard, because of `publicAddress`. */
   readonly needsEncryption?: boolean;
+  /** The option `ephemeral`, if the user has set it. */
+  readonly ephemeral?: boolean | undefined;
   /** How long to retry a join. */
   readonly waitMs: number;
   /** The pools of a new cluster, as the user wrote them. */
@@ -81,6 +83,7 @@ export async function readUpRequest({
   if (!waitMs.ok) return waitMs;
   const request = {
     waitMs: waitMs.value,
+    ephemeral: config.ephemeral,
     pools: config.newCluster.pools,
     flags: optionValues(command),
     env: io.env,

@@ -1,0 +1,41 @@
+/**
+ * Answers joins, and raises the cluster's feature level for its first ephemeral member.
+ *
+ * Guarantees: only a node that would otherwise be admitted raises the level. Its token is checked again afterwards, and
+ * is used only by the admission.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Result } from '@hedgerow/core';
+import {
+  hasHighestLevel,
+  refuseUnconfirmedLevel,
+  requestLevel,
+} from '../operations/featureLevel.ts';
+import type { Parts } from '../runtime/parts.ts';
+import type { TransportOptions } from '../transport/types.ts';
+import { answerJoin, lacksLevel } from './answerJoin.ts';
+
+const feature = 'An ephemeral member';
+/** The sponsor waits this many milliseconds for the level, well within the time limit of a join exchange. */
+const levelWaitMs = 3_000;
+
+/** Creates the transport's handler of joins. `currentParts` is called only once a node asks. */
+export function createJoinHandler(
+  currentParts: () => Parts,
+): TransportOptions['handlers']['onJoin'] {
+  // Nodes that join together share one request, which may dial every member.
+  let request: Promise<Result<void>> | undefined;
+  return async (peer, question, remoteAddress) => {
+    const parts = currentParts();
+    const answer = answerJoin(parts, peer, question, remoteAddress);
+    if (answer !== lacksLevel) return answer;
+    request ??= requestLevel(parts, feature).finally(() => {
+      request = undefined;
+    });
+    const outcome = await Promise.race([request, sleep(levelWaitMs, undefined, { ref: false })]);
+    if (parts.shell.isStopped) return lacksLevel;
+    if (hasHighestLevel(parts)) return answerJoin(parts, peer, question, remoteAddress);
+    const { error } = outcome?.ok === false ? outcome : refuseUnconfirmedLevel(parts, feature);
+    return { kind: 'refused', code: error.code, message: error.message };
+  };
+}

@@ -1,0 +1,109 @@
+// Peers of `openRanges` that join with `ephemeral`: the first use, the mark for life, and pools without their votes.
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
+import { joinCluster, must, type Ranges } from '@hedgerow/node-agent';
+import { afterEach, expect, it, vi } from 'vitest';
+import type { Parts } from '../../packages/node-agent/src/member/runtime/parts.ts';
+import { own, pods, refused, stop, useRangePeers, withInternals } from '../support/rangePeers.ts';
+import { until } from '../support/until.ts';
+
+const { add, dirOf, found, open, tryOpen } = useRangePeers();
+const ephemeral = { ephemeral: true };
+afterEach(() => vi.restoreAllMocks());
+
+const marked = (peer: Ranges) =>
+  must(peer.peers())
+    .flatMap((each) => (each.ephemeral ? each.name : []))
+    .sort();
+const refusedWith = (code: string, text: string) => ({
+  error: { code, message: expect.stringContaining(text) },
+});
+
+function schemaOf(name: string) {
+  using database = new DatabaseSync(join(dirOf(name), 'hedgerow.db'));
+  return database.prepare('PRAGMA user_version').get()?.['user_version'];
+}
+
+it('ten workers join at once through two sponsors, beside a member that starts late', async () => {
+  const [a, { node }] = await withInternals(() => found(pods));
+  const b = await add('b', a);
+  must(await joinCluster({ stateDir: dirOf('late'), token: must(a.agent.createToken()) }));
+  await until('b knows the late member', () => b.agent.members().length === 3);
+  const versionOf = vi.spyOn((node as Parts).transport, 'versionOf');
+  const names = Array.from({ length: 10 }, (_, at) => `w${at}`);
+  const joining = Promise.all(names.map((name, at) => add(name, at % 2 ? a : b, ephemeral)));
+  await until('a has looked for the late member', () => versionOf.mock.calls.length > 1);
+  await open('late');
+  const workers = await joining;
+  expect(new Set(workers.flatMap(own)).size).toBe(10);
+  await until('a lists the workers', () => marked(a).length === 10);
+  expect(marked(a)).toEqual(names);
+});
+
+it('only a valid token raises the level, and a refusal uses neither', async () => {
+  const [a, { node }] = await withInternals(() => found(pods));
+  const { env, transport } = node as Parts;
+  const b = await add('b', a);
+  const spent = must(a.agent.createToken({ uses: 1 }));
+  must(await joinCluster({ stateDir: dirOf('c'), token: spent }));
+  await open('c');
+  const joinWith = (token: string) => joinCluster({ stateDir: dirOf('w'), token, ...ephemeral });
+  expect(await joinWith(spent)).toMatchObject(refused('token-used'));
+
+  const token = must(a.agent.createToken({ uses: 1 }));
+  const oldB = vi.spyOn(transport, 'versionOf').mockImplementation((id) => (id === b.id ? 17 : 18));
+  expect(await joinWith(token)).toMatchObject(refusedWith('too-old', 'Upgrade b,'));
+  expect(env.replica.levels.wanted).toBe(8);
+  expect(existsSync(dirOf('w'))).toBe(false);
+
+  oldB.mockRestore();
+  must(await joinWith(token));
+  expect(schemaOf('w')).toBe(15);
+});
+
+it('the mark lasts for life, and a replacement chooses anew', async () => {
+  const founding = { create: true, pools: [pods], ...ephemeral };
+  expect(await tryOpen('a', founding)).toMatchObject(refusedWith('bad-option', 'A founder'));
+  const a = await found(pods);
+  await add('b', a).then((b) => b.close());
+  expect(await tryOpen('b', ephemeral)).toMatchObject(refusedWith('bad-option', 'call leave()'));
+  await open('b', { ephemeral: false });
+
+  const first = await add('w', a, ephemeral);
+  const ranges = own(first);
+  await first.close();
+  expect(await tryOpen('w', { ephemeral: false })).toMatchObject(
+    refusedWith('bad-option', 'joined as an ephemeral member'),
+  );
+  const again = await open('w');
+  expect([again.agent.status().ephemeral, own(again), marked(a)]).toEqual([true, ranges, ['w']]);
+
+  await stop(again, a);
+  const second = await add('w2', a, { replaces: again.id, ...ephemeral });
+  expect([second.agent.status().ephemeral, own(second)]).toEqual([true, ranges]);
+});
+
+it('pools change without the votes of workers, but not without a lasting member', async () => {
+  const a = await found(pods);
+  const [v, w] = [await add('v', a, ephemeral), await add('w', a, ephemeral)];
+  const others = [await add('b', a), await add('c', a)];
+  const dead = await add('x', a, ephemeral);
+  const [b, c] = others as [Ranges, Ranges];
+  for (const each of [v, w, dead]) await stop(each, a);
+  must(await a.setPool('pods=10.244.0.0/16,quota=50'));
+
+  const [worker] = [await open('v'), await open('w'), await open('x')] as [Ranges, ...Ranges[]];
+  must(await worker.setPool('pods=10.244.0.0/16,quota=60'));
+  for (const each of [c, b, a]) {
+    await until('the peer has left', async () => must(await each.leave()) ?? true);
+    await each.close();
+  }
+  await until('only workers remain', () => must(worker.peers()).length === 3);
+  const noVoter = refusedWith('not-ready', 'Join one without `ephemeral`');
+  for (const spec of ['pods=10.244.0.0/16,quota=70', 'pods=10.244.0.0/15', 'more=10.9.0.0/16'])
+    expect(await worker.setPool(spec)).toMatchObject(noVoter);
+  await add('d', worker);
+  await until('the worker knows d', () => must(worker.peers()).length === 4);
+  must(await worker.setPool('pods=10.244.0.0/16,quota=70'));
+});
