@@ -193,8 +193,8 @@ export const drains: readonly Mutant[] = [
       'drainEnlistsDead',
       'a change of guardians waits half a minute for a deleted member',
       'cluster/proposing/proposing.ts',
-      'if (isEnlistHopeless(turn, proposing))',
-      'if (false)',
+      'if (isEnlistHopeless(turn, proposing) ||',
+      'if (',
     ),
   ),
 ];

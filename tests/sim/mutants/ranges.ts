@@ -21,6 +21,38 @@ const hostMutant = (features: readonly string[], ...parts: Parameters<typeof mut
 
 export const ranges: readonly Mutant[] = [
   situationMutant(
+    'vanishingPeers',
+    'workersTakeShares',
+    'every member that takes ranges requests its fair share, and carries it away',
+    'cluster/exchange/noSpare.ts',
+    'memberCount > minMembersForGuardians && takesRanges(state, pool)',
+    'false',
+  ),
+  situationMutant(
+    'slowDonors',
+    'secondDonorAsked',
+    'a member that keeps no spare asks the next donor while a slow one may still grant',
+    'cluster/exchange/noSpare.ts',
+    'const slowDonorTimeoutMs = 4_000;',
+    'const slowDonorTimeoutMs = 0;',
+  ),
+  situationMutant(
+    'ownerIsOff',
+    'freeRangeNotSought',
+    'no member asks for a free range by name, so the reserve of one that is off stays out of reach',
+    'cluster/reducer/step.ts',
+    '  seekFreeRanges(turn);',
+    '',
+  ),
+  situationMutant(
+    'founderIsOff',
+    'firstRangeNotSought',
+    'a host asks for a free range by name only while a container waits',
+    'cluster/requests/freeRanges.ts',
+    '!isWaiting && !lacksRange(state, pool)',
+    '!isWaiting',
+  ),
+  situationMutant(
     'reinstalledInFullPool',
     'pinsEndedEarly',
     'a replacement ends the pins of the former peer before it has the ranges',

@@ -51,6 +51,7 @@ import { poolGrownInPartition, poolsAddedInPartition, restricted } from './pooli
 import { probeAnswered } from './probing.ts';
 import { rangeSituations } from './rangeSituations.ts';
 import { rangeWaits } from './rangeWaits.ts';
+import { reachSituations } from './reachSituations.ts';
 import { replacementSituations } from './replacing.ts';
 import { requestSituations } from './requesting.ts';
 import { barredBeforeAnswer, restoredAfterReclaim } from './restoredRegister.ts';
@@ -248,6 +249,7 @@ export const situations = {
   ...pinSituations,
   ...rangeSituations,
   ...rangeWaits,
+  ...reachSituations,
   ...secondDaySituations,
   ...hostRangeSituations,
   ...fixedAddresses,

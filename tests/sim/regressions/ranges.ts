@@ -5,6 +5,66 @@ import type { Regression } from './regression.ts';
 export const ranges: readonly Regression[] = [
   {
     ...mutant(
+      'drawsMissRunningMembers',
+      'a joining peer draws dead members as guardians again and again',
+      'cluster/register/guardians.ts',
+      'if (isUrgent && register.drawn.length > 0) dialGuardiansOfPeers(turn);',
+      '',
+    ),
+    situation: 'pollAmongDead',
+  },
+  {
+    ...mutant(
+      'grantsWaitForSilentCandidate',
+      'donors grant nothing for half a minute, because they enlist a guardian that has lost power',
+      'cluster/proposing/proposing.ts',
+      'isWriteWaiting && isEnlistStalled(turn, proposing)',
+      'false',
+    ),
+    situation: 'silentCandidate',
+  },
+  {
+    ...mutant(
+      'newcomerWaitsForDeadCandidate',
+      'a joining host waits half a minute for a first guardian that has disconnected',
+      'cluster/proposing/proposing.ts',
+      'const isFirstMove = set.epoch === 1;',
+      'const isFirstMove = false;',
+    ),
+    situation: 'firstGuardianKilled',
+  },
+  {
+    ...mutant(
+      'longHistoryIsCrowd',
+      'a joining peer waits 12 s for dead guardians, because it took old members for newcomers when it drew them',
+      'cluster/register/guardians.ts',
+      'if (isLarge || isUrgent) register.lookAtMs = env.nowMs + connectTimeoutMs;',
+      'if (isLarge || isUrgent) register.lookAtMs = env.nowMs + stretchInCrowd(state, connectTimeoutMs);',
+    ),
+    situation: 'manyDeadPeers',
+  },
+  {
+    ...mutant(
+      'deadMembersCrowdPinPoll',
+      'the poll of a new range asks dead members, and never reaches a guardian',
+      'cluster/supply/pinning.ts',
+      'state.offline?.chosen ? isReachable(state, member) : mayBeReachable(turn, member)',
+      'mayBeReachable(turn, member)',
+    ),
+    situation: 'pollAmongDead',
+  },
+  {
+    ...mutant(
+      'deadMajorityKeepsReserve',
+      'no reserve is reclaimed once dead members outnumber running ones',
+      'cluster/members/reachability.ts',
+      'silentMs(turn, silent) >= 2 * tuning.reclaimMs',
+      'false',
+    ),
+    situation: 'deadMajority',
+  },
+  {
+    ...mutant(
       'refusedNewcomerGuards',
       'a newcomer that found the pool full stays a guardian, so three peers survive no outage',
       'cluster/register/newcomers.ts',

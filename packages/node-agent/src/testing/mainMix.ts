@@ -207,7 +207,7 @@ export function mainMix(seed: number): ReturnType<Preset> {
     zones: has('zones') || has('zonedPools') ? 3 : 0,
     ...drawOfflineOptions(has, random),
     operator: has('earlyOperator') ? 'early' : 'late',
-    fillsPools: has('smallPool') && has('filledIfSmall'),
+    fillsPools: has('ranges') || (has('smallPool') && has('filledIfSmall')),
     ...(has('yjsReplica') && { replica: createYjsReplica, encoding: yjsEncoding }),
   };
   const runDurationMs = 600_000;

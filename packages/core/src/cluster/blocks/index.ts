@@ -76,9 +76,11 @@ export {
   missingRanges,
   openRangesOf,
   ownRanges,
+  takesRanges,
 } from './ranges.ts';
 export { isStaleAnswer } from './requests.ts';
 export { applyResolutions } from './resolutions.ts';
+export { seemsToHaveSpare, spareSpaceInView } from './spare.ts';
 export { closeUnlistedBlocks } from './unlisted.ts';
 export {
   closeAllIfSealed,

@@ -26,6 +26,11 @@ export function keepsRanges(state: NodeState, pool: Pool): boolean {
   return state.namedRanges !== undefined && hasHostRanges(pool);
 }
 
+/** True if this node takes whole blocks of the pool as its ranges, as a host or as a peer. */
+export function takesRanges(state: NodeState, pool: Pool): boolean {
+  return state.offline?.chosen !== undefined || keepsRanges(state, pool);
+}
+
 /** True if the host's configuration names ranges of the block's pool, and this block is not among them. */
 export function isUnnamedRange(state: NodeState, { pool: name, prefix }: Piece): boolean {
   const pool = state.pools.get(name);

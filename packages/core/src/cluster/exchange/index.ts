@@ -23,6 +23,7 @@ export {
   generationStamp,
   refuseGrantIfTooOld,
 } from './generations.ts';
+export { awaitsGrant, keepsNoSpare, opensOnRequestOnly, pendingRequest } from './noSpare.ts';
 export {
   mayResend,
   onAck,

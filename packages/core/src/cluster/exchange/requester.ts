@@ -11,14 +11,22 @@ import { alarm } from '../../diagnostics/index.ts';
 import { isTradedOut, mayTrade } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import { countInZones, servesZone } from '../../pool/zones.ts';
-import { capacityOf, countFreeAddresses, usableShares } from '../blocks/index.ts';
+import {
+  capacityOf,
+  countFreeAddresses,
+  seemsToHaveSpare,
+  takesRanges,
+  usableShares,
+} from '../blocks/index.ts';
 import type { Message } from '../contract/index.ts';
 import {
   activeMembers,
   answerTimeoutMs,
   expectedMemberCount,
+  hasSynchronized,
   isDraining,
   isMemberDeleted,
+  isReachable,
   mayBeReachable,
   ownersOf,
 } from '../members/index.ts';
@@ -40,6 +48,13 @@ import {
 } from '../state/index.ts';
 import { storedAcceptCounter } from '../writes/index.ts';
 import { generationFloorField } from './generations.ts';
+import {
+  awaitsGrant,
+  expectGrant,
+  keepsNoSpare,
+  noteGrantRefused,
+  pendingRequest,
+} from './noSpare.ts';
 import { grantPartnerState } from './partners.ts';
 import { deferIfNotAcceptingGrants } from './readiness.ts';
 import {
@@ -50,6 +65,7 @@ import {
 } from './starvation.ts';
 
 type Refusal = Extract<Message, { type: 'refusal' }>;
+type MemberFilter = (member: MemberId) => boolean;
 
 /** The most donors that this node asks in one round if it only refills its reserve. */
 const maxRefillDonors = 3;
@@ -98,6 +114,9 @@ interface RequestReason {
 export function requestSpace(turn: Turn, pool: Pool, { needed, isChoosy }: RequestReason): void {
   const { state, env } = turn;
   if (env.nowMs < (firstSyncDeadlineMs(state) ?? 0)) return;
+  // Until its first sync, a joining node knows no other member, and would ask for half of the pool.
+  if (takesRanges(state, pool) && !hasSynchronized(turn)) return;
+  if (awaitsGrant(turn, pool)) return;
   const demand = poolDemand(state, pool.name);
   if (demand.round !== undefined && (demand.round.needed || !needed)) return;
   if (env.nowMs < demand.pausedUntilMs && (demand.pausesAll || !needed)) return;
@@ -129,7 +148,7 @@ export function requestSpace(turn: Turn, pool: Pool, { needed, isChoosy }: Reque
  * The prefix length to request: the fair share, which is the usable blocks divided by the member count, and at least
  * one block. It does not depend on what the node owns. Smaller requests would fragment the pool, and each fragment
  * costs one record per transfer. A node requests more if its waiting ADDs need more, and a draining node requests
- * only that.
+ * only that. One that keeps no spare requests one block, and later as many as it has, so that it needs few grants.
  */
 function prefixLengthToRequest(turn: Turn, pool: Pool): number {
   const { zones } = turn.env.replica;
@@ -143,7 +162,11 @@ function prefixLengthToRequest(turn: Turn, pool: Pool): number {
   const fairLength = usableLength + Math.ceil(Math.log2(shareCount));
   const backlog = backlogBlocks(turn.state, pool.name, turn.env.nowMs);
   const backlogLength = Math.max(usableLength, pool.blockLength - Math.ceil(Math.log2(backlog)));
-  return isDraining(turn.state) ? backlogLength : Math.min(backlogLength, fairLength);
+  if (isDraining(turn.state)) return backlogLength;
+  if (!keepsNoSpare(turn, pool)) return Math.min(backlogLength, fairLength);
+  const open = [...turn.state.blocks.values()].filter((block) => block.pool === pool.name);
+  const doublingLength = pool.blockLength - Math.floor(Math.log2(Math.max(1, open.length)));
+  return Math.min(backlogLength, Math.max(fairLength, doublingLength));
 }
 
 function requestFromNextDonor(
@@ -152,14 +175,20 @@ function requestFromNextDonor(
   demand: PoolDemand,
   round: RequestRound,
 ): void {
-  const { state, env } = turn;
-  if (deferIfNotAcceptingGrants(turn)) {
+  if (deferIfNotAcceptingGrants(turn) || awaitsGrant(turn, pool)) {
     demand.round = undefined;
     return;
   }
-  const donor = pool.zone ? pickDonorInZone(turn, pool, round) : pickDonor(turn, pool, round);
+  const donor = nextDonor(turn, pool, round);
   if (donor === undefined) return backOff(turn, demand, round);
+  if (isLikelyToGrant(turn, pool, round, donor)) expectGrant(turn, pool, donor);
   round.tried.add(donor);
+  askDonor(turn, pool, round, donor);
+}
+
+/** Sends the round's request. A repeat is safe: a donor makes one grant at a time to each member. */
+function askDonor(turn: Turn, pool: Pool, round: RequestRound, donor: MemberId): void {
+  const { state, env } = turn;
   round.asked = donor;
   round.deadlineMs = env.nowMs + answerTimeoutMs(state, donor, 'grant');
   const inCounter = storedAcceptCounter(state, donor);
@@ -178,23 +207,51 @@ function backOff({ state, env }: Turn, demand: PoolDemand, round: RequestRound):
 }
 
 /**
+ * A node that takes single ranges first asks the members with spare blocks. It dials no others, of which many may be off:
+ * `requests/freeRanges.ts` gets the blocks that a round misses.
+ */
+function nextDonor(turn: Turn, pool: Pool, round: RequestRound): MemberId | undefined {
+  const pick = (isWorthAsking: MemberFilter): MemberId | undefined =>
+    (pool.zone ? pickDonorInZone : pickDonor)(turn, pool, round, isWorthAsking);
+  if (!takesRanges(turn.state, pool) || !keepsNoSpare(turn, pool)) return pick(() => true);
+  return (
+    pick((member) => isLikelyToGrant(turn, pool, round, member)) ??
+    pick((member) => isReachable(turn.state, member))
+  );
+}
+
+/** False for a donor that has only its ranges, and for an unconnected one late in a round. */
+function isLikelyToGrant(turn: Turn, pool: Pool, round: RequestRound, donor: MemberId): boolean {
+  const mayAnswer = isReachable(turn.state, donor) || round.tried.size < maxUnconnectedTries;
+  return mayAnswer && (!takesRanges(turn.state, pool) || seemsToHaveSpare(turn, pool, donor));
+}
+
+/**
  * Picks a donor among the members of the pool's zones and its other owners. If there is none, picks any one member,
  * whose refusal tells this node that no reserve is left.
  */
-function pickDonorInZone(turn: Turn, pool: Pool, round: RequestRound): MemberId | undefined {
+function pickDonorInZone(
+  turn: Turn,
+  pool: Pool,
+  round: RequestRound,
+  isWorthAsking: MemberFilter,
+): MemberId | undefined {
   if (isOutsideZone(turn.state, pool.name)) return undefined;
   const { view, members } = turn.env.replica;
   const mayOwn = (member: MemberId): boolean =>
     view.shares(pool.name).has(member) || servesZone(pool, members.get(member)?.zone);
-  const donor = pickDonor(turn, pool, round, mayOwn);
-  return donor ?? (round.tried.size === 0 ? pickDonor(turn, pool, round) : undefined);
+  const donor = pickDonor(turn, pool, round, isWorthAsking, mayOwn);
+  return (
+    donor ?? (round.tried.size === 0 ? pickDonor(turn, pool, round, isWorthAsking) : undefined)
+  );
 }
 
 function pickDonor(
   turn: Turn,
   pool: Pool,
   round: RequestRound,
-  mayOwn: (member: MemberId) => boolean = () => true,
+  isWorthAsking: MemberFilter,
+  mayOwn: MemberFilter = () => true,
 ): MemberId | undefined {
   const { state, env } = turn;
   if (!round.needed && round.tried.size >= maxRefillDonors) return undefined;
@@ -203,6 +260,7 @@ function pickDonor(
   const mayAsk = (member: MemberId): boolean =>
     mayBeReachable(turn, member) &&
     !round.tried.has(member) &&
+    isWorthAsking(member) &&
     (!isAtPartnerLimit || mayTrade(estate, member));
   const suggestedDonor = round.hinted.find(mayAsk);
   if (suggestedDonor !== undefined) return suggestedDonor;
@@ -248,7 +306,7 @@ function drawDonorByShare(
   { env }: Turn,
   pool: Pool,
   members: Iterable<MemberId>,
-  mayAsk: (member: MemberId) => boolean,
+  mayAsk: MemberFilter,
 ): MemberId | undefined {
   const shares = usableShares(env.replica.view, pool);
   const candidates: MemberId[] = [];
@@ -275,6 +333,7 @@ export function onRefusal(turn: Turn, from: MemberId, message: Refusal): void {
   const pool = state.pools.get(message.pool);
   const demand = pool && poolDemand(state, pool.name);
   if (message.reason === 'rolled-back' && !answerRollbackSuspicion(turn, from, message)) return;
+  noteGrantRefused(turn, message.pool, from, message.block);
   // Ignore the refusal of a specific block. It is not part of the round of requests, and says nothing about the donor's
   // other space.
   if (message.block !== undefined) return;
@@ -303,6 +362,7 @@ function recordRefusal(
 export function completeRound(turn: Turn, pool: string): void {
   const demand = poolDemand(turn.state, pool);
   const { round } = demand;
+  sliceOf(turn.state, 'exchange').expectedGrants.delete(pool);
   demand.answers = new Map();
   demand.unhelpfulGrants = round?.isChoosy ? demand.unhelpfulGrants + 1 : 0;
   if (round !== undefined && demand.unhelpfulGrants > maxUnhelpfulGrants)
@@ -313,14 +373,20 @@ export function completeRound(turn: Turn, pool: string): void {
   demand.pausesAll = false;
 }
 
-/** Asks the next donor for space in each pool whose current donor has not answered in time. */
+/** Asks the next donor in each pool whose current one has not answered in time. A node that keeps no spare first repeats its request. */
 export function expireDonorRequests(turn: Turn): void {
   const { state, env } = turn;
   for (const [name, demand] of sliceOf(state, 'exchange').demands) {
     const { round } = demand;
     if (round?.asked === undefined || env.nowMs < round.deadlineMs) continue;
+    const pool = state.pools.get(name) as Pool;
+    const pending = pendingRequest(turn, name);
+    if (pending?.donor === round.asked && pending.block === undefined) {
+      askDonor(turn, pool, round, round.asked);
+      continue;
+    }
     demand.answers.set(round.asked, { left: undefined, message: 'no answer', isDry: false });
-    requestFromNextDonor(turn, state.pools.get(name) as Pool, demand, round);
+    requestFromNextDonor(turn, pool, demand, round);
   }
 }
 
@@ -359,7 +425,9 @@ export function postponeRefill({ state, env }: Turn, pool: string): void {
 
 /** Stops waiting for the answer of a donor that has disconnected. */
 export function onDonorDisconnected({ state, env }: Turn, member: MemberId): void {
-  for (const { round } of sliceOf(state, 'exchange').demands.values()) {
+  const { demands, expectedGrants } = sliceOf(state, 'exchange');
+  for (const [pool, { donor }] of expectedGrants) if (donor === member) expectedGrants.delete(pool);
+  for (const { round } of demands.values()) {
     if (round?.asked === member) round.deadlineMs = env.nowMs;
   }
 }

@@ -24,7 +24,7 @@ import {
   yieldStickyBlock,
 } from '../blocks/index.ts';
 import { type BlockStock, maxCensusItems } from '../contract/index.ts';
-import { mayBeReachable } from '../members/index.ts';
+import { isReachable, mayBeReachable } from '../members/index.ts';
 import {
   blockKey,
   estateOf,
@@ -37,6 +37,7 @@ import {
 } from '../state/index.ts';
 import { storedAcceptCounter } from '../writes/index.ts';
 import { generationFloorField } from './generations.ts';
+import { expectGrant } from './noSpare.ts';
 import { deferIfNotAcceptingGrants } from './readiness.ts';
 import { emptyBlockGraceMs } from './starvation.ts';
 
@@ -67,6 +68,8 @@ export function requestSpecificBlock(
     block,
     ...counters,
   } as const;
+  if (!isRequested && isReachable(state, viewEntry.owner))
+    expectGrant(turn, pool, viewEntry.owner, block);
   send(turn, viewEntry.owner, {
     ...request,
     ...(isWaiting && { isWaiting }),

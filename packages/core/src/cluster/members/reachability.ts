@@ -157,10 +157,23 @@ export function isLongSilent(turn: Turn, member: MemberId): boolean {
   return silentMs(turn, member) >= turn.state.tuning.reclaimMs && reachesHalfOfPeers(turn, member);
 }
 
-function reachesHalfOfPeers({ state, env }: Turn, except: MemberId): boolean {
+/**
+ * The members that this node should reach. After two reclaim delays only its guardians count, whose dead are replaced.
+ * Otherwise dead members would keep their reserve once they outnumber the others.
+ */
+function expectedPeers(turn: Turn, silent: MemberId): Iterable<MemberId> {
+  const { register, stayConnectedTo, tuning } = turn.state;
+  const guardians = register.proposing?.proposer.set.members;
+  if (guardians !== undefined && silentMs(turn, silent) >= 2 * tuning.reclaimMs)
+    return guardians.map(({ member }) => member);
+  return stayConnectedTo?.keys() ?? currentMembers(turn);
+}
+
+function reachesHalfOfPeers(turn: Turn, except: MemberId): boolean {
+  const { state } = turn;
   let others = 0;
   let connectedCount = 0;
-  for (const member of state.stayConnectedTo?.keys() ?? currentMembers({ state, env })) {
+  for (const member of expectedPeers(turn, except)) {
     if (member === except || member === state.member || state.drains?.deleted.has(member)) continue;
     others += 1;
     if (state.peers.get(member)?.connected === true) connectedCount += 1;

@@ -38,6 +38,7 @@ import {
   isMemberDeleted,
   isReachable,
   seemsAlive,
+  silentMs,
   stretchInCrowd,
 } from '../members/index.ts';
 import {
@@ -241,10 +242,17 @@ function abandonSeedFetch(turn: Turn, proposing: ProposerWithTimer): void {
   switchGuardians(turn, proposing, latest);
 }
 
-/** Asks guardians again that have not answered in time. The pauses double. Ends a hopeless change of guardians at once. */
-export function checkTimeout(turn: Turn, proposing: ProposerWithTimer): GoalOutcome {
+/**
+ * Asks guardians again that have not answered in time. The pauses double. Ends a hopeless change of guardians at once, and
+ * a stalled one if a write waits for it (`isWriteWaiting`).
+ */
+export function checkTimeout(
+  turn: Turn,
+  proposing: ProposerWithTimer,
+  isWriteWaiting = false,
+): GoalOutcome {
   const { env, state } = turn;
-  if (isEnlistHopeless(turn, proposing)) {
+  if (isEnlistHopeless(turn, proposing) || (isWriteWaiting && isEnlistStalled(turn, proposing))) {
     const exhaustedProposer = { ...proposing.proposer, tries: patience };
     return applyStep(
       turn,
@@ -268,20 +276,39 @@ export function checkTimeout(turn: Turn, proposing: ProposerWithTimer): GoalOutc
 /**
  * True if a change of guardians waits only for drained or deleted members that are unreachable. The retries would take
  * half a minute, in which the current guardians may be drained and switched off too. A peer of `openRanges` waits for
- * no unreachable member, because its program's requests queue behind the change.
+ * no unreachable member, because its program's requests queue behind the change. Nor does a node that moves its
+ * register for the first time, because it accepts no space until then.
  */
-function isEnlistHopeless(turn: Turn, { proposer: { phase } }: ProposerWithTimer): boolean {
+function isEnlistHopeless(turn: Turn, { proposer: { phase, set } }: ProposerWithTimer): boolean {
   const { state } = turn;
   const isPeer = state.offline?.chosen !== undefined;
-  if (phase.kind !== 'enlisting' || !(isPeer || hasActiveDrainOrder(state))) return false;
+  const isFirstMove = set.epoch === 1;
+  if (phase.kind !== 'enlisting' || !(isPeer || isFirstMove || hasActiveDrainOrder(state)))
+    return false;
   return phase.next.members
     .filter((each) => !phase.ready.includes(guardianKey(each)))
     .every(
       ({ member }) =>
         isMemberDeleted(state, member) ||
-        (isDraining(state, member) && !isReachable(state, member)) ||
+        ((isFirstMove || isDraining(state, member)) && !isReachable(state, member)) ||
         (isPeer && !seemsAlive(turn, member)),
     );
+}
+
+/** A next guardian counts as silent after this many tries, which take about `enlistSilenceMs` milliseconds. */
+const enlistTries = 3;
+const enlistSilenceMs = 2_000;
+
+/**
+ * True if a change of guardians waits for a silent member. A machine that has lost power seems connected for a while, and
+ * the retries would keep this register from all writes for half a minute.
+ */
+function isEnlistStalled(turn: Turn, { proposer: { phase, tries } }: ProposerWithTimer): boolean {
+  if (phase.kind !== 'enlisting' || tries < enlistTries) return false;
+  return phase.next.members.some(
+    (each) =>
+      !phase.ready.includes(guardianKey(each)) && silentMs(turn, each.member) >= enlistSilenceMs,
+  );
 }
 
 /** Shortens the proposer's backoff after a member has reconnected, because that member may be a guardian. */

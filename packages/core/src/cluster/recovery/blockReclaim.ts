@@ -136,6 +136,15 @@ function scheduleReclaim(
   return undefined;
 }
 
+/** True while a member waits for this node to reclaim a block of this owner. */
+export function isBlockReclaimWaiting({ state, env }: Turn, owner: MemberId): boolean {
+  return [...state.blockReclaims.values()].some(
+    ({ pool, prefix, atMs }) =>
+      env.nowMs - atMs < requestLifetimeMs &&
+      env.replica.view.lookup(pool, prefix)?.owner === owner,
+  );
+}
+
 /** The write that takes the requested blocks out of this estate's reserve, if it has any. */
 export function reclaimRequestedBlocks(
   turn: Turn,

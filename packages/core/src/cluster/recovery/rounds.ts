@@ -25,6 +25,7 @@ import {
   switchToLatestGuardians,
 } from '../proposing/index.ts';
 import { type RecoveryCase, send, sliceOf, type Turn } from '../state/index.ts';
+import { isBlockReclaimWaiting } from './blockReclaim.ts';
 import { isSelfGuardian, maxBackoffMs, restartRecovery, startRecovery } from './cases.ts';
 import {
   type ForgetRefusal,
@@ -89,7 +90,10 @@ export function advanceRecoveries(turn: Turn): void {
         beginGoal(turn, recovery.proposing, { kind: 'read', proof: true }),
       );
     } else if (isReconfigurationStalled(recovery)) restartRecovery(turn, recovery);
-    else onRecoveryOutcome(turn, recovery, checkTimeout(turn, recovery.proposing));
+    else {
+      const isWriteWaiting = isBlockReclaimWaiting(turn, recovery.owner);
+      onRecoveryOutcome(turn, recovery, checkTimeout(turn, recovery.proposing, isWriteWaiting));
+    }
   }
 }
 

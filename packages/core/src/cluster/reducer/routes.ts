@@ -93,7 +93,12 @@ import {
   syncIfDue,
   syncNextPeer,
 } from '../replication/index.ts';
-import { onAddressRequested, onInheritBlock, onRequestRefused } from '../requests/index.ts';
+import {
+  onAddressRequested,
+  onFreeRangeRefused,
+  onInheritBlock,
+  onRequestRefused,
+} from '../requests/index.ts';
 import { isClone, type LocalMessage, type Turn } from '../state/index.ts';
 import {
   initOfflineState,
@@ -386,6 +391,7 @@ function onExchangeMessage(
     case 'refusal':
       onRefusal(turn, from, message);
       onRequestRefused(turn, from, message);
+      onFreeRangeRefused(turn, from, message);
       onStickyRefused(turn, from, message);
       return onOfferRefused(turn, from, message);
     case 'survey':

@@ -41,12 +41,14 @@ import {
   disownOtherStarts,
   ensureGuardians,
   hasOwnQuorum,
+  isEnlistDelayingWrites,
   isGuardianReviewDue,
   recoverFromIsolation,
   resumeRestoredRegister,
+  retryOwnProposal,
   rewriteRegisterIfRequested,
 } from '../register/index.ts';
-import { ensureNamedRanges, expireRequests } from '../requests/index.ts';
+import { ensureNamedRanges, expireRequests, seekFreeRanges } from '../requests/index.ts';
 import { findAlarm, type NodeState, sliceOf, type Turn } from '../state/index.ts';
 import {
   advancePinning,
@@ -188,6 +190,11 @@ const stages: readonly Stage[] = [
     orderReason: 'commits, requests and leaving depend on the results of the input',
   },
   {
+    run: retryOwnProposal,
+    isDue: ({ state }) => isEnlistDelayingWrites(state),
+    orderReason: 'a stalled change of guardians yields to the writes that the stages above queue',
+  },
+  {
     run: ensureGuardians,
     isDue: isGuardianReviewDue,
     orderReason:
@@ -262,6 +269,7 @@ function runUpkeep(turn: Turn): void {
   if (turn.state.booted) ensureSupply(turn);
   else updateSmallPools(turn);
   ensureNamedRanges(turn);
+  seekFreeRanges(turn);
   expireRequests(turn);
   advanceLeave(turn);
   drainUnusedSpace(turn);

@@ -43,7 +43,7 @@ import {
   sendHeartbeatIfDue,
 } from '../register/index.ts';
 import { firstSyncDeadlineMs, pruneSyncState, unsentGossipAtMs } from '../replication/index.ts';
-import { requestsWakeMs } from '../requests/index.ts';
+import { freeRangesWakeMs, requestsWakeMs } from '../requests/index.ts';
 import { estateOf, type NodeState, type Turn } from '../state/index.ts';
 import { pinsWakeMs, searchesWakeMs } from '../supply/index.ts';
 import { requestHellos } from './connections.ts';
@@ -120,7 +120,7 @@ export function nextWakeMs(state: NodeState, env: Env): number {
     return Math.max(earliestMs, Math.min(registersWakeAtMs, startingWakeMs(state, env)));
   let atMs = Math.min(state.syncAtMs, registersWakeAtMs, searchesWakeMs(state, env.nowMs));
   atMs = Math.min(atMs, namesWakeMs(state), handoversWakeMs(state));
-  atMs = Math.min(atMs, requestsWakeMs(state), pinsWakeMs(state));
+  atMs = Math.min(atMs, requestsWakeMs(state), freeRangesWakeMs(state), pinsWakeMs(state));
   atMs = Math.min(atMs, state.relayTimer.atMs ?? atMs, unsentGossipAtMs(state));
   if (state.differing.size > 0) atMs = Math.min(atMs, state.diffFrom?.untilMs ?? atMs);
   if (state.zoneGrantsAtMs > env.nowMs) atMs = Math.min(atMs, state.zoneGrantsAtMs);

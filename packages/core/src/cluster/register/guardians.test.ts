@@ -88,7 +88,7 @@ describe('the guardians of a register', () => {
     const node = bootedNode();
     node.receiveGossip(...announcements('a', 'b', 'c'));
     node.connect('b', 'c');
-    node.clock.nowMs += 1_000;
+    node.advance(1_000);
     expect(node.apply({ type: 'wanted', pool: pool.name })).toEqual([]);
     const did = Array.from({ length: 12 }, () => node.advance(10_000)).flat();
     expect(did).toContain('publishBlock 10.0.0.64/26');

@@ -16,6 +16,7 @@ import {
 import { manyZones, sameSet } from '../../register/index.ts';
 import { isPublishingProof } from '../guarding/index.ts';
 import {
+  connectedPeers,
   expectedMemberCount,
   hasSynchronized,
   isDraining,
@@ -89,6 +90,7 @@ export function ensureGuardians(turn: Turn): void {
   if (isPublishingProof(state, state.member)) return;
   if (awaitsCheckpoint(turn)) return;
   register.isSetStale = false;
+  prolongDrawInCrowd(turn);
   const awaitedGuardians = pendingGuardians(turn);
   if (awaitedGuardians === undefined) register.lookAtMs = Number.POSITIVE_INFINITY;
   const { member, store } = state;
@@ -247,17 +249,33 @@ function mayImproveGuardians({ state, env }: Turn, { members }: GuardianSet): bo
 }
 
 /** Gives the newly chosen guardians `connectTimeoutMs` to connect, and schedules a new draw to replace those that do not. */
-function scheduleRedraw(
-  { state, env }: Turn,
-  members: readonly Guardian[],
-  isUrgent: boolean,
-): void {
+function scheduleRedraw(turn: Turn, members: readonly Guardian[], isUrgent: boolean): void {
+  const { state, env } = turn;
   const { register } = sliceOf(state, 'register');
   const isLarge = isLargeCluster(state);
+  if (isUrgent && register.drawn.length > 0) dialGuardiansOfPeers(turn);
   register.drawn = isLarge ? members : [];
-  if (isLarge || isUrgent)
-    register.lookAtMs =
-      env.nowMs + (isLarge ? stretchInCrowd(state, connectTimeoutMs) : connectTimeoutMs);
+  register.drawnAtMs = env.nowMs;
+  if (isLarge || isUrgent) register.lookAtMs = env.nowMs + connectTimeoutMs;
+}
+
+/** Finds running members after a failed draw. If most members are dead, further draws would seldom hit one. */
+function dialGuardiansOfPeers(turn: Turn): void {
+  const { registers } = turn.env.replica;
+  const guardians = connectedPeers(turn).flatMap((peer) => registers.latest(peer)?.members ?? []);
+  const distinct = new Map(guardians.map((each) => [each.member, each]));
+  areConnected(turn, [...distinct.values()].slice(0, 2 * largeGuardianSetSize));
+}
+
+/**
+ * Gives the drawn guardians more time while a crowd lasts. It is judged afresh, because a joining node takes all members
+ * for newcomers while a long history arrives in parts.
+ */
+function prolongDrawInCrowd({ state, env }: Turn): void {
+  const { register } = sliceOf(state, 'register');
+  if (register.drawn.length === 0 || env.nowMs < register.lookAtMs) return;
+  if (env.nowMs < register.drawnAtMs + stretchInCrowd(state, connectTimeoutMs))
+    register.lookAtMs = env.nowMs + connectTimeoutMs;
 }
 
 /**

@@ -55,6 +55,7 @@ export { standDown } from './newcomers.ts';
 export { nonVotersIn } from './nonVoting.ts';
 export {
   closeOwnRegister,
+  isEnlistDelayingWrites,
   mayWriteRegister,
   onOwnRegisterAnswer,
   onRegisterStored,

@@ -6,7 +6,13 @@
  * unchanged guardians, and enlists it for the following one.
  */
 import type { Estate, Guardian, GuardianSet } from '../../estate/index.ts';
-import { type Answer, guardianKey, isGuardian, silentHeartbeats } from '../../register/index.ts';
+import {
+  type Answer,
+  guardianKey,
+  isGuardian,
+  patience,
+  silentHeartbeats,
+} from '../../register/index.ts';
 import type { GoalOutcome } from '../proposing/index.ts';
 import { type NodeState, type ProposerWithTimer, sliceOf, type Turn } from '../state/index.ts';
 
@@ -35,16 +41,18 @@ export function recordVotingStatus(
 
 /**
  * If a reconfiguration failed because some new guardians did not confirm that they are ready, excludes those for the
- * reclaim delay. Otherwise one Byzantine or hung member could keep a joining node from ever getting guardians.
+ * reclaim delay. Otherwise one Byzantine or hung member could keep a joining node from ever getting guardians. A
+ * member that got fewer than the usual tries may only be slow, and is excluded for one heartbeat.
  */
 export function excludeUnreadyCandidates(
   { state, env }: Turn,
-  phase: ProposerWithTimer['proposer']['phase'],
+  { phase, tries }: ProposerWithTimer['proposer'],
   outcome: GoalOutcome,
 ): GoalOutcome {
   if (phase.kind !== 'enlisting' || outcome?.kind !== 'unreachable') return outcome;
   const { declined } = sliceOf(state, 'register').register;
-  const untilMs = env.nowMs + state.tuning.reclaimMs;
+  const untilMs =
+    env.nowMs + (tries < patience ? state.tuning.heartbeatMs : state.tuning.reclaimMs);
   for (const key of phase.next.members.map(guardianKey)) {
     if (!phase.ready.includes(key)) declined.set(key, Math.max(untilMs, declined.get(key) ?? 0));
     // Stop excluding a member that has confirmed that it is ready to be a guardian. It would otherwise be retried only

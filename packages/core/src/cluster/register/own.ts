@@ -15,6 +15,7 @@ import {
   dropSelf,
   type Goal,
   openSelf,
+  patience,
   proposeSelf,
   type SelfState,
   type Versioned,
@@ -181,18 +182,23 @@ export function onOwnRegisterAnswer(turn: Turn, from: MemberId, answer: Answer<E
   onOwnGoalOutcome(turn, proposing, applyAnswer(turn, proposing, from, answer));
 }
 
+/** True while queued writes wait for the next guardians to enlist. */
+export function isEnlistDelayingWrites({ queue, register }: NodeState): boolean {
+  return queue.length > 0 && register.proposing?.proposer.phase.kind === 'enlisting';
+}
+
 /** Retries this node's unanswered requests to its guardians. If they were replaced, it asks their successors. */
 export function retryOwnProposal(turn: Turn): void {
   const { register } = sliceOf(turn.state, 'register');
   const { proposing } = register;
   if (proposing === undefined) return;
   followProvenGuardians(turn, proposing);
-  const { phase } = proposing.proposer;
-  onOwnGoalOutcome(
-    turn,
-    proposing,
-    excludeUnreadyCandidates(turn, phase, checkTimeout(turn, proposing)),
-  );
+  const { proposer } = proposing;
+  const outcome = checkTimeout(turn, proposing, isEnlistDelayingWrites(turn.state));
+  onOwnGoalOutcome(turn, proposing, excludeUnreadyCandidates(turn, proposer, outcome));
+  // A node without guardians accepts no space, so it soon tries others if one candidate has vanished.
+  if (outcome?.kind === 'unreachable' && proposer.set.epoch === 1 && proposer.tries < patience)
+    register.moveAtMs = turn.env.nowMs + turn.state.tuning.registerMs;
   // Reread the register if the proposer knows no decided value, which can happen after a failed change of guardians.
   if (proposing.proposer.current === undefined) register.wantsRead = true;
   if (register.doubt !== undefined && !isBusy(proposing)) register.wantsRead = true;

@@ -1,8 +1,9 @@
 /**
- * Owns: the addresses that containers on this node request, the ranges that its configuration names, and why one has not arrived.
+ * Owns: the addresses that containers on this node request, the ranges that it requests by name, and why one has not arrived.
  * May call: blocks, exchange, members, recovery, register, supply, writes.
  * Never: decide who owns a block.
  */
+export { freeRangesWakeMs, onFreeRangeRefused, seekFreeRanges } from './freeRanges.ts';
 export { onInheritBlock } from './inherit.ts';
 export { ensureNamedRanges } from './namedRanges.ts';
 export {

@@ -16,7 +16,7 @@ import { usableEstate } from '../blocks/index.ts';
 import type { Message } from '../contract/index.ts';
 import { whyNotAcceptingGrants } from '../exchange/index.ts';
 import { seemsAlive, silentMs } from '../members/index.ts';
-import { knownGuardians, reclaimBlockFor } from '../recovery/index.ts';
+import { knownGuardians } from '../recovery/index.ts';
 import { hasOwnQuorum } from '../register/index.ts';
 import {
   type AddressRequest,
@@ -26,11 +26,11 @@ import {
   isStickyAwaited,
   mayOpenBlocks,
   type NodeState,
-  send,
   sliceOf,
   type Turn,
 } from '../state/index.ts';
 import { acquireBlock, isBarredByNamedRanges, isTooFragmented } from '../supply/index.ts';
+import { ownerTimeoutMs, requestFromGuardians } from './guardians.ts';
 
 /**
  * A request expires if it is not repeated within this time. A waiting plugin repeats it at least once a second.
@@ -39,8 +39,6 @@ import { acquireBlock, isBarredByNamedRanges, isTooFragmented } from '../supply/
 const requestLifetimeMs = 2_000;
 /** The least time between two requests for the block of a requested address. */
 const retryIntervalMs = 190;
-/** The guardians are asked once a connected owner has left a request unanswered for this long. */
-const ownerTimeoutMs = 350;
 /**
  * The wait before the guardians are asked for a sticky address. It exceeds `ownerTimeoutMs` because such a request is
  * repeated less often.
@@ -70,11 +68,11 @@ export function onAddressRequested(turn: Turn, name: string, address: Cidr): voi
   // Request a sticky address only once from here, because the names module repeats that request.
   if (!isRepeat || !isStickyAwaited(state, name, block)) acquireBlock(turn, pool, block, true);
   if (whyCannotOpenBlock(turn, pool, block) === undefined)
-    requestFromGuardians(turn, pool, request);
+    askGuardiansIfUnanswered(turn, pool, request);
   request.obstacle = obstacleOf(turn, pool, request);
 }
 
-function requestFromGuardians(turn: Turn, pool: Pool, request: AddressRequest): void {
+function askGuardiansIfUnanswered(turn: Turn, pool: Pool, request: AddressRequest): void {
   const { state, env } = turn;
   const { owner, block } = request;
   if (owner === undefined || owner === state.member) return;
@@ -83,14 +81,8 @@ function requestFromGuardians(turn: Turn, pool: Pool, request: AddressRequest): 
   const limitMs = isStickyAwaited(state, pool.name, block) ? stickyOwnerTimeoutMs : ownerTimeoutMs;
   request.isUnanswered = waitedMs >= limitMs || !seemsAlive(turn, owner);
   if (!request.isUnanswered) return;
-  for (const { member } of knownGuardians(turn, owner)?.members ?? []) {
-    if (member === owner) continue;
-    if (member !== state.member) send(turn, member, { type: 'handOut', pool: pool.name, block });
-    else {
-      const refusal = reclaimBlockFor(turn, member, pool, block);
-      if (refusal !== undefined) recordGuardianRefusal(request, { ...refusal, atMs: env.nowMs });
-    }
-  }
+  const refusal = requestFromGuardians(turn, pool, block, owner);
+  if (refusal !== undefined) recordGuardianRefusal(request, { ...refusal, atMs: env.nowMs });
 }
 
 /**

@@ -1,6 +1,6 @@
 /** The state of work in progress: a proposal, a recovery, a census, or a request for an address. */
 
-import type { Cidr } from '../../address/types.ts';
+import type { Cidr, Prefix } from '../../address/types.ts';
 import type { BlockObstacle } from '../../claims/messages/owners.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { GiveUpOrder, Order } from '../../entries/order.ts';
@@ -189,4 +189,26 @@ export interface BlockReclaim extends Piece {
   /** When this guardian's turn to reclaim the block begins. `atMs` is the time of the latest request. */
   readonly dueMs: number;
   readonly atMs: number;
+}
+
+/** The search for a free range by name. It makes passes over the owners of spare blocks. */
+export interface FreeRangeSearch {
+  readonly sinceMs: number;
+  nextAtMs: number;
+  /** The owners of which this pass got no block. */
+  readonly triedOwners: Set<MemberId>;
+  /** The blocks that this pass found open or in hold-down. */
+  takenBlocks: Prefix[];
+  target?: FreeRangeTarget | undefined;
+}
+
+/** The block that a search for a free range asks for. */
+export interface FreeRangeTarget {
+  readonly block: Cidr;
+  readonly owner: MemberId;
+  readonly sinceMs: number;
+  untilMs: number;
+  askOwnerAtMs: number;
+  /** The owner's guardians that cannot reclaim it. */
+  readonly refusers: Set<MemberId>;
 }

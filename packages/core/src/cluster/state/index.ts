@@ -11,6 +11,8 @@ export type {
   Census,
   CensusPoll,
   ForwardedRequest,
+  FreeRangeSearch,
+  FreeRangeTarget,
   ProposerWithTimer,
   RecoveryCase,
   RecoveryKind,

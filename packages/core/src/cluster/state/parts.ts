@@ -87,6 +87,7 @@ export interface OwnRegister {
   lookAtMs: number;
   /** In a large cluster, the drawn guardians that are awaited until `lookAtMs`. There is no new draw meanwhile. */
   drawn: readonly Guardian[];
+  drawnAtMs: number;
   /** The membership changed, so the choice of guardians must be reviewed. */
   isSetStale: boolean;
   /** True if a value read from the guardians may list open blocks that this node has not put in its run directory. */
@@ -235,6 +236,13 @@ export interface RequestRound {
   readonly hinted: MemberId[];
   asked: MemberId | undefined;
   deadlineMs: number;
+}
+
+/** A request whose grant a node without spare space waits for. `block` is set if it names one. */
+export interface ExpectedGrant {
+  readonly donor: MemberId;
+  readonly block: Cidr | undefined;
+  readonly sinceMs: number;
 }
 
 /** A donor's refusal: how many reserve blocks it has left (undefined if it did not answer), and its reason. */

@@ -21,6 +21,7 @@ import type {
   BlockReclaim,
   CensusState,
   ForwardedRequest,
+  FreeRangeSearch,
   KnownStarts,
   RecoveryCase,
   SealedRegister,
@@ -36,6 +37,7 @@ import type {
   Arrivals,
   BlockRequest,
   BlockState,
+  ExpectedGrant,
   GrantPartner,
   InFlightWrite,
   Intent,
@@ -240,6 +242,8 @@ export interface StateSlices {
   };
   readonly exchange: {
     readonly demands: Map<string, PoolDemand>;
+    /** By pool. */
+    readonly expectedGrants: Map<string, ExpectedGrant>;
     readonly partners: Map<MemberId, GrantPartner>;
     /** The donors whose grants this node has deferred. A donor may stay listed after its last grant was accepted. */
     readonly waitingFrom: Set<MemberId>;
@@ -326,6 +330,8 @@ export interface StateSlices {
   readonly requests: {
     /** The blocks of requested addresses that containers here wait for, by `blockKey`. */
     readonly requests: Map<string, AddressRequest>;
+    /** By pool. */
+    readonly freeRangeSearches: Map<string, FreeRangeSearch>;
   };
   readonly handover: {
     /** The state of VM address handovers. It is absent until this node first takes part in one. */

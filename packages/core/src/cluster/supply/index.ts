@@ -7,7 +7,7 @@
  */
 
 export { usageEveryMs } from './allocationRate.ts';
-export { hasUsableAddress, isOpeningBlock } from './blockRequests.ts';
+export { hasUsableAddress, isOpeningBlock, pickUsableBlock } from './blockRequests.ts';
 export {
   findChoosableBlock,
   onOfflineBlocksChosen,

@@ -132,7 +132,10 @@ function pollPinsIfDue(turn: Turn): void {
   poll.pauseMs = Math.min(2 * poll.pauseMs, state.tuning.heartbeatMs);
   poll.members = memberListHash(possibleHeirs(turn));
   const pinPollMessage = { type: 'pins', id: poll.id, members: poll.members } as const;
-  const reachable = (quorum ?? awaited).filter((member) => mayBeReachable(turn, member));
+  // A peer needs only its guardians, which stay connected. Members that are off would crowd them out of a round.
+  const reachable = (quorum ?? awaited).filter((member) =>
+    state.offline?.chosen ? isReachable(state, member) : mayBeReachable(turn, member),
+  );
   for (const member of isLargeCluster(state) ? reachable.slice(0, maxConcurrentPolls) : reachable)
     send(turn, member, pinPollMessage);
 }

@@ -3,7 +3,7 @@ import { prefixOf } from '../../address/index.ts';
 import type { Fence } from '../../fence/index.ts';
 import { pool } from '../reducer/testEntries.ts';
 import { bootedNode } from '../reducer/testNode.ts';
-import type { NodeState } from '../state/index.ts';
+import { type NodeState, watermarksOf } from '../state/index.ts';
 import { planSupply } from './plan.ts';
 
 const node = bootedNode({ tuning: { reserveBlocks: 1 } });
@@ -14,7 +14,8 @@ function plan(reserve: string[], changes: Partial<NodeState> = {}, excluded: str
   const origin = { pool: pool.name, use: 'reserve', record: '', version: 1 } as const;
   const spare = { ...node.estate, holdings: reserve.map((prefix) => ({ ...origin, prefix })) };
   const state = { ...node.turn().state, ...changes };
-  return planSupply({ state, pool, nowMs, spare, excluded: excluded.map(prefixOf) });
+  const minReserve = watermarksOf(state, pool).reserveBlocks;
+  return planSupply({ state, pool, nowMs, spare, excluded: excluded.map(prefixOf), minReserve });
 }
 
 const ofPool = <T>(value: T) => new Map([[pool.name, value]]);

@@ -12,7 +12,8 @@
  * 6. The waiting ADD excludes addresses: it may request a block by name, and it requests space urgently unless it
  *    already has half of the pool in reserve.
  *
- * In cases 2 to 6, a node without an urgent request still refills a low reserve.
+ * In cases 2 to 6, a node without an urgent request still refills a low reserve. A node that keeps no spare
+ * (`exchange/noSpare.ts`) has no reserve to refill, unless an operator has configured one.
  */
 import type { Cidr, Prefix } from '../../address/types.ts';
 import { type Estate, pickCommit, reserveBlocks } from '../../estate/index.ts';
@@ -53,6 +54,8 @@ export interface SupplyContext {
   readonly spare: Estate;
   /** The addresses that the waiting ADD cannot use. */
   readonly excluded: readonly Prefix[];
+  /** The node refills a reserve of fewer blocks. */
+  readonly minReserve: number;
 }
 
 /** The actions that get a node enough free addresses of a pool, in the order in which it takes them. */
@@ -201,7 +204,7 @@ function needsRefill(
 ): boolean {
   const { state, pool, nowMs } = supply;
   if (isOutOfReserve(state, pool.name, nowMs) || isDraining(state)) return false;
-  if (reserve - opened < watermarksOf(state, pool).reserveBlocks) return true;
+  if (reserve - opened < supply.minReserve) return true;
   if (reserve > 0) return false;
   if (opened === 0 && !hasOpenOrOpeningBlock(state, pool)) return true;
   // Request no space for offline blocks during a migration, because the granted space may be fenced too.

@@ -8,7 +8,7 @@
 import type { Pool } from '../../pool/types.ts';
 import { countInZones } from '../../pool/zones.ts';
 import { capacityOf } from '../blocks/index.ts';
-import { isOutOfReserve } from '../exchange/index.ts';
+import { isOutOfReserve, opensOnRequestOnly } from '../exchange/index.ts';
 import { isDraining } from '../members/index.ts';
 import { isOutsideZone, sliceOf, type Turn } from '../state/index.ts';
 
@@ -37,9 +37,11 @@ export function updateSmallPools({ state, env }: Turn): void {
  * while it drains, a node gets a block only for a waiting container. It must then count as ready, because Kubernetes
  * would otherwise start no container on it. A joining node first makes one round of requests for space.
  */
-export function updateReadyWithoutBlock({ state, env }: Turn, pool: Pool): void {
+export function updateReadyWithoutBlock(turn: Turn, pool: Pool): void {
+  const { state, env } = turn;
   const { onDemand } = sliceOf(state, 'supply');
-  if (isOutsideZone(state, pool.name) || isDraining(state)) return void onDemand.add(pool.name);
+  if (isOutsideZone(state, pool.name) || isDraining(state) || opensOnRequestOnly(turn, pool))
+    return void onDemand.add(pool.name);
   const { round, answers = [] } = state.demands.get(pool.name) ?? {};
   const wasRefused = round === undefined && [...answers.values()].some(({ isDry }) => isDry);
   if (capacityOf(pool).blocks === 0 || isOutOfReserve(state, pool.name, env.nowMs))

@@ -12,7 +12,7 @@ import {
   capacityOf,
   isStaticBlock,
   isUnnamedRange,
-  keepsRanges,
+  takesRanges,
   usableEstate,
 } from '../blocks/index.ts';
 import { maxHoldings } from '../contract/index.ts';
@@ -84,8 +84,8 @@ export function openArrivedBlocks(turn: Turn): void {
   const { sought } = sliceOf(turn.state, 'supply');
   if (!mayOpenBlocks(turn.state) || turn.state.isLeaving) return sought.clear();
   for (const [key, { pool, block, isRequested, atMs }] of sought) {
-    // Several requests for one ADD may succeed, and a host would keep each block. So `planSupply` opens one of them.
-    const isLeftToPlan = keepsRanges(turn.state, pool) && !isRequested;
+    // Several requests for one ADD may succeed, and no guardian can reclaim an open block. So `planSupply` opens one of them.
+    const isLeftToPlan = takesRanges(turn.state, pool) && !isRequested;
     const hasArrived = isLeftToPlan
       ? isInReserve(turn, pool, block)
       : openFromReserve(turn, pool, block);

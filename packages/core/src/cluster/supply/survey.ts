@@ -13,9 +13,10 @@ import { usableBlocks } from '../../book/automatic.ts';
 import { bookPool } from '../../book/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { Pool } from '../../pool/types.ts';
-import { capacityOf, sharesWithin, usableEstate } from '../blocks/index.ts';
+import { capacityOf, sharesWithin, spareSpaceInView, usableEstate } from '../blocks/index.ts';
 import { type Message, maxSurveyExclusions, type SurveyAnswer } from '../contract/index.ts';
 import {
+  awaitsGrant,
   buildSurveyAnswer,
   deferIfNotAcceptingGrants,
   minBatchSize,
@@ -184,7 +185,9 @@ function advanceSearch(
   const unansweredCount = trackPendingOwners(turn, search, survey);
   const isOfferWaitOver = unansweredCount === 0 || env.nowMs - survey.startedMs >= offerWaitMs;
   const isRequesting =
-    isOfferWaitOver && requestOfferedBlocks(turn, pool, search, survey, excluded);
+    isOfferWaitOver &&
+    ((survey.offers.length > 0 && awaitsGrant(turn, pool)) ||
+      requestOfferedBlocks(turn, pool, search, survey, excluded));
   if (isRequesting || survey.offers.length > 0) return;
   if (
     queryMoreOwners(turn, pool, survey, maxUnansweredQueries - unansweredCount) ||
@@ -221,10 +224,7 @@ function newSurvey(
   excluded: readonly Prefix[],
 ): Survey {
   const { state, env } = turn;
-  const usablePrefixes = usableBlocks(bookPool(pool), excluded);
-  const owners = [...sharesWithin(env.replica.view, pool, usablePrefixes).keys()].filter(
-    (member) => member !== state.member,
-  );
+  const owners = ownersToSurvey(turn, pool, excluded).filter((member) => member !== state.member);
   // Ask connected owners first, and otherwise in random order.
   const unqueriedOwners = owners
     .filter((member) => mayBeReachable(turn, member))
@@ -243,6 +243,16 @@ function newSurvey(
     answers: new Map(),
     offers: [],
   };
+}
+
+/** The owners of the blocks that the search could use. A peer skips an unconnected owner that has only its ranges. */
+function ownersToSurvey(turn: Turn, pool: Pool, excluded: readonly Prefix[]): readonly MemberId[] {
+  const { state, env } = turn;
+  const usablePrefixes = usableBlocks(bookPool(pool), excluded);
+  const owners = [...sharesWithin(env.replica.view, pool, usablePrefixes).keys()];
+  if (state.offline?.chosen === undefined) return owners;
+  const spare = spareSpaceInView(turn, pool, excluded);
+  return owners.filter((member) => isReachable(state, member) || spare.has(member));
 }
 
 /** Notes whether an owner is late in answering the survey, and returns how many owners may still answer. */
@@ -403,7 +413,7 @@ function explainShortage(
     const members = membersWhere(({ cooling }) => cooling > 0);
     return { ...facts, kind: 'cooldown', cooldownMs: Math.min(...cooldownsMs), members };
   }
-  const owners = [...sharesWithin(view, pool, usableBlocks(bookPool(pool), excluded)).keys()];
+  const owners = ownersToSurvey(turn, pool, excluded);
   const missing = owners.filter((member) => !answers.has(member)).sort();
   if (missing.some((member) => mayBeReachable(turn, member))) return undefined;
   if (missing.length > 0) return { ...facts, kind: 'unreachable', members: missing };

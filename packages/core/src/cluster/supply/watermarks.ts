@@ -13,6 +13,7 @@
 
 import { prefixOf } from '../../address/index.ts';
 import { alarm } from '../../diagnostics/index.ts';
+import { reserveBlocks } from '../../estate/index.ts';
 import { namedRangesIn } from '../../pool/namedRanges.ts';
 import type { Pool } from '../../pool/types.ts';
 import {
@@ -32,14 +33,18 @@ import {
 } from '../blocks/index.ts';
 import type { Demand, Input, Piece } from '../contract/index.ts';
 import {
+  awaitsGrant,
   clearDonorAnswers,
   endBackoff,
   grantEarmarkedBlock,
+  isOutOfReserve,
+  keepsNoSpare,
   minBatchSize,
+  opensOnRequestOnly,
   postponeRefill,
   requestSpace,
 } from '../exchange/index.ts';
-import { isDraining } from '../members/index.ts';
+import { isDraining, isEphemeral } from '../members/index.ts';
 import {
   type AllocationRate,
   backlogBlocks,
@@ -95,6 +100,7 @@ function ensurePoolSupply(turn: Turn, pool: Pool): void {
   // A draining node gets a block only for a waiting container.
   if (isDraining(state) && !state.wanted.has(pool.name)) return clearDonorAnswers(turn, pool.name);
   if (isOpeningBlock(state, pool.name)) return;
+  if (opensOnRequestOnly(turn, pool) && !state.wanted.has(pool.name)) return refillOnly(turn, pool);
   const openableEstate = usableEstate(turn, 'open');
   const excluded = requestExclusions(state, pool.name, env.nowMs);
   const { open, specificRequest, request } = planSupply({
@@ -103,9 +109,11 @@ function ensurePoolSupply(turn: Turn, pool: Pool): void {
     nowMs: env.nowMs,
     spare: openableEstate,
     excluded,
+    minReserve: minReserveOf(turn, pool),
   });
   for (const block of open)
     queueIntent(turn, { kind: 'change', change: { kind: 'commit', pool: pool.name, block } });
+  if (awaitsGrant(turn, pool)) return;
   if (specificRequest?.kind === 'unfenced')
     acquireUnfencedBlock(turn, pool, specificRequest.fence, excluded);
   if (specificRequest?.kind === 'confined')
@@ -114,6 +122,24 @@ function ensurePoolSupply(turn: Turn, pool: Pool): void {
   if (request === 'none') return clearDonorAnswers(turn, pool.name);
   const isUrgent = request === 'urgent';
   requestSpace(turn, pool, { needed: isUrgent, isChoosy: isUrgent && excluded.length > 0 });
+}
+
+/** How many spare blocks this node keeps. Of a member that keeps no spare, only a lasting one obeys a configured number. */
+function minReserveOf(turn: Turn, pool: Pool): number {
+  const { state } = turn;
+  if (!keepsNoSpare(turn, pool)) return watermarksOf(state, pool).reserveBlocks;
+  return isEphemeral(turn) ? 0 : (state.explicitTuning.reserveBlocks ?? pool.reserveBlocks ?? 0);
+}
+
+/** Keeps the configured reserve of a peer whose program wants no range now. */
+function refillOnly(turn: Turn, pool: Pool): void {
+  const minReserve = minReserveOf(turn, pool);
+  const isLow =
+    minReserve > 0 &&
+    !isOutOfReserve(turn.state, pool.name, turn.env.nowMs) &&
+    reserveBlocks(usableEstate(turn, 'open').holdings, pool.name, pool.blockLength) < minReserve;
+  if (isLow) requestSpace(turn, pool, { needed: false, isChoosy: false });
+  else clearDonorAnswers(turn, pool.name);
 }
 
 /**

@@ -32,6 +32,7 @@ import { oneOwnerPerBlock } from './ownerCounts.ts';
 import { onlyPinsOpened, pinsRespected } from './pins.ts';
 import { noExcludedAllocation, withinRanges } from './poolRules.ts';
 import { idleTrafficBounded, noWriteStorm } from './quiet.ts';
+import { freeRangeWithinReach } from './rangeInReach.ts';
 import { rangeListsConverge, rangesDisjoint, rangesInherited, rangesKept } from './ranges.ts';
 import { deadSpaceReclaimed } from './reclaimed.ts';
 import { requestServed } from './requestServed.ts';
@@ -96,5 +97,6 @@ export function allCheckers(): readonly Checker[] {
     noWriteStorm(),
     deadGuardiansReplaced(),
     rangeListsConverge(),
+    freeRangeWithinReach(),
   ];
 }

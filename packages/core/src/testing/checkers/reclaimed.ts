@@ -6,7 +6,6 @@ import {
   followsUntold,
   hasNoGuardians,
   hasNoQuorum,
-  hearsTooFew,
   isKeptByLeavers,
   isLost,
   isRetiredIn,
@@ -57,7 +56,7 @@ function checkSpaceReclaimed(cluster: World, { member, name }: Machine): string 
       if (isInherited || (!isForgotten && use !== 'reserve')) return false;
       return !excusesDoubleGrant(cluster, 'L3', { pool, prefix });
     });
-    if (unreclaimedHolding !== undefined && (isForgotten || !hearsTooFew(cluster))) {
+    if (unreclaimedHolding !== undefined) {
       return `${name} is gone${isForgotten ? ' and forgotten' : ''} and still owns ${unreclaimedHolding.prefix} (${unreclaimedHolding.use})`;
     }
     const pendingGrants = outbox.filter(

@@ -105,7 +105,7 @@ function isBlockIdle(node: Machine, { name }: Pool, block: Cidr): boolean {
 }
 
 /** True if a quorum of the owner's guardians runs. */
-function hasGuardiansUp(owner: Machine): boolean {
+export function hasGuardiansUp(owner: Machine): boolean {
   const { cluster, member } = owner;
   if (cluster.liars.has(member) || cluster.nodesOf(member).length > 1) return false;
   return cluster.registers.setsOf(member).every((set) => {

@@ -30,7 +30,6 @@ export const limitNames = [
   'half of the voters were lost',
   'a register without a quorum of voting guardians',
   'a register that only leaving members keep',
-  'more dead, unforgotten members than running ones',
   'a member that returned after others had fenced it for a census',
   'a grant left unpublished by a member in quarantine or without a quorum',
   'a grant of space that its recipient already has from a Byzantine member',

@@ -75,7 +75,7 @@ export interface ClusterOptions {
    * when the faults end (`early`), or after the other invariants have been checked (`late`). Default: none.
    */
   readonly operator?: 'early' | 'late';
-  /** Ends the run with containers that use up the pools, stop, and start on other nodes (L8). For pools of a few hundred addresses. */
+  /** Ends the run with containers that use up the pools, stop, and start on other nodes (L8). For pools of a few hundred addresses. Peers request more ranges instead, while one is off (L19). */
   readonly fillsPools?: boolean;
   /**
    * Agents tell the reducer how many containers wait for an address. Default: they do not, as with plugins of release

@@ -204,7 +204,9 @@ function healAndSettle(
   // End the quiet period, because it forbids the writes that the operator's commands and new containers cause.
   cluster.quiet = undefined;
   if (operator === 'late') followAdvice(cluster, maxSteps);
-  if (fillsPools === true) fillPools(cluster, maxSteps);
+  if (fillsPools !== true) return;
+  if (cluster.nodes.some(({ program }) => program)) takeFreeRanges(cluster, maxSteps);
+  else fillPools(cluster, maxSteps);
 }
 
 /** The events of a random script: fault rates, and any additional scripted actions. */
@@ -282,6 +284,23 @@ function fillPools(cluster: World, maxSteps: number): void {
   for (let count = 0; count < 8 && advance(count === 0 ? cooldownMs : addWaitMs); count += 1)
     requestRandomAddress(nodes, random);
   advance(addWaitMs);
+}
+
+/** How many ranges the peers request at the end of a run, and how long each call may take in milliseconds. */
+const finalRangeRequests = 12;
+const rangeRequestMs = 10_500;
+
+/** The last phase of a run of peers with `fillsPools`: one peer is switched off, and the others request more ranges. */
+function takeFreeRanges(cluster: World, maxSteps: number): void {
+  const random = new Random(cluster.seed, 21);
+  const peers = cluster.nodes.filter(({ isUp }) => isUp);
+  const [stopped] = peers.splice(random.below(Math.max(1, peers.length)), 1);
+  stopped?.crash('power cut', true);
+  for (let count = 0; count < finalRangeRequests && peers.length > 0; count += 1) {
+    if (!cluster.runUntil(cluster.nowMs + rangeRequestMs, maxSteps)) return;
+    peers[random.below(peers.length)]?.program?.requestRange();
+  }
+  cluster.runUntil(cluster.nowMs + rangeRequestMs, maxSteps);
 }
 
 /** One node requests the first address of a holding of another. */

@@ -15,7 +15,6 @@ export {
   hasNoQuorum,
   hasShutOut,
   hasVoidAdmission,
-  hearsTooFew,
   isBehindDoubleGrant,
   isKeptByLeavers,
   isMisledByFastClock,

@@ -69,20 +69,6 @@ function isReconfigurationStored({ nodes }: World, member: string, epoch: number
 }
 
 /**
- * True if most members are dead and not forgotten. A node that reaches so few others reclaims no reserve, because it
- * may be the one that is cut off. That needs `forget`.
- */
-export function hearsTooFew(cluster: World): boolean {
-  const { unforgotten, living } = countMembers(cluster);
-  // Count neither the reclaiming node nor the dead owner.
-  const [reachable, others] = [living - 1, unforgotten - 2];
-  return (
-    reachable * 2 < others &&
-    recordExcuse(cluster, 'more dead, unforgotten members than running ones')
-  );
-}
-
-/**
  * True for a member whose cluster is large enough for guardians, but that gets none because other members barred it in
  * a census that failed. The member accepts no space until an operator runs `forget --unsafe`.
  */
