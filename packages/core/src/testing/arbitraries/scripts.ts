@@ -78,7 +78,10 @@ export function script(options: ScriptOptions = {}): fc.Arbitrary<Script> {
     { noNullPrototype: true },
   );
   const parts = { seed: fc.nat(), nodes: fc.integer({ min: 1, max: nodes }), events };
-  return fc.record({ ...parts, lastsMs: fc.constant(lastsMs) }, { noNullPrototype: true });
+  return fc.record(
+    { ...parts, lastsMs: fc.constant(lastsMs), isDrawn: fc.constant(true) },
+    { noNullPrototype: true },
+  );
 }
 
 /** Draws the workload and the other events as two lists, so that many kinds of faults do not crowd out the workload. */

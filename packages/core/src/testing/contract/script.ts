@@ -19,6 +19,8 @@ export interface Script {
   readonly nodes: number;
   /** How long events occur, in virtual milliseconds. The cluster heals afterwards. */
   readonly lastsMs: number;
+  /** True if the actions were drawn at random, so that `check` accepts those that find no target. */
+  readonly isDrawn?: boolean;
   /** Either random events at given rates, plus any scripted actions, or an exact list. */
   readonly events:
     | {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { check } from '../run/index.ts';
+import { simulate } from '../run/index.ts';
 import { action, actionText } from './action.ts';
 
 it.each([
@@ -10,8 +10,13 @@ it.each([
   'a partition of %j from three nodes counts as a fault only if it separates them: count %s',
   (apart, count) => {
     const actions = [action(1_000, 'partition', { apart, lastsMs: 5_000 })];
-    const { coverage } = check({ seeds: 1, nodes: 3, lastsMs: 10_000, faults: {}, actions });
-    expect(coverage.faults.get('partition')).toBe(count);
+    const { cluster } = simulate({
+      seed: 1,
+      nodes: 3,
+      lastsMs: 10_000,
+      events: { faults: {}, actions },
+    });
+    expect(cluster.coverage.faults.get('partition')).toBe(count);
   },
 );
 

@@ -9,6 +9,7 @@ import { shippedOptions } from './shippedOptions.ts';
 import type { ShrinkLimits } from './shrink.ts';
 import type { RandomEvents } from './simulate.ts';
 import { simulate } from './simulate.ts';
+import { SkippedActions } from './skippedActions.ts';
 import { violationError } from './violationError.ts';
 
 /** Draws the script and the cluster of a seed, as `mainMix` of `@hedgerow/node-agent/testing` does. */
@@ -77,6 +78,7 @@ export interface Checked {
 /**
  * Runs a cluster for each seed, and throws a `ViolationError` at the first violation. Without `faults`, each seed draws its own mix.
  * Without a `preset`, the nodes have `shippedOptions`. A duplicate is a violation even under a documented limit, unless `tolerated` names that limit.
+ * It also throws if one of your actions does not happen. With random faults, one run in which it happens is enough.
  * Equal options produce equal runs, so a nightly job needs new seeds each time.
  */
 export function check(
@@ -97,6 +99,9 @@ export function check(
     throw new Error('preset must be a function: import mainMix from @hedgerow/node-agent/testing');
   const coverage = new Coverage();
   const excused = new Map<string, number>();
+  const skipped = new SkippedActions(
+    (script ? !script.isDrawn && script.events.actions : actions) || [],
+  );
   let [runs, steps, simulatedMs, excusedRuns] = [0, 0, 0, 0];
   for (const seed of script === undefined ? resolveSeeds(seeds) : [script.seed]) {
     const defaults = preset(seed);
@@ -116,7 +121,9 @@ export function check(
     if (outcome.violation !== undefined) {
       throw violationError(seedScript, { outcome, runs }, clusterOptions, shrink);
     }
+    skipped.add(seedScript, outcome.skipped, clusterOptions);
   }
+  skipped.checkEachHappened(runs);
   return { runs, steps, simulatedMs, coverage, excused, excusedRuns };
 
   function buildScript(defaults: ReturnType<Preset>['script']): Script {

@@ -35,6 +35,8 @@ export interface Outcome {
   readonly listed: Script;
   /** The cluster at the end of the run. */
   readonly cluster: Cluster;
+  /** The script's `actions` that did not happen, because they found no target or the cluster could not survive them. */
+  readonly skipped: readonly Action[];
 }
 
 /**
@@ -69,7 +71,8 @@ export function simulate(
   const { strict = false, failsOnDuplicates = false, ...options } = givenOptions;
   if (typeof strict !== 'boolean')
     throw new Error(`strict must be true or false, not ${JSON.stringify(strict)}`);
-  const cluster = runScript(script, options, undefined);
+  const skipped: Action[] = [];
+  const cluster = runScript(script, options, undefined, skipped);
   return {
     violation:
       cluster.violation ??
@@ -82,6 +85,7 @@ export function simulate(
       return toExplicitScript(script, options);
     },
     cluster,
+    skipped,
   };
 }
 
@@ -94,13 +98,14 @@ function toExplicitScript(script: Script, options: RunOptions): Script {
   const recorded: RecordedEvents = { actions: [], net: [] };
   runScript(script, { ...options, isTraced: false }, recorded);
   const writeErrors = script.events.faults.writeError ?? 0;
-  return { ...script, events: { ...recorded, writeErrors } };
+  return { ...script, isDrawn: true, events: { ...recorded, writeErrors } };
 }
 
 function runScript(
   script: Script,
   options: RunOptions,
   recorded: RecordedEvents | undefined,
+  skipped: Action[] = [],
 ): Cluster {
   const { events } = script;
   const isRandom = 'faults' in events;
@@ -119,12 +124,14 @@ function runScript(
   const maxSteps = Math.min(options.maxSteps ?? Number.POSITIVE_INFINITY, runawayStepLimit(script));
   const { untilMs = Number.POSITIVE_INFINITY } = options;
   const lastsMs = Math.min(script.lastsMs, untilMs);
+  const scripted = new Set(events.actions);
   const playOptions = {
     faultEvents,
     source: actionSource,
     lastsMs,
     maxSteps,
     recorded: recorded?.actions,
+    onSkipped: (action: Action) => void (scripted.has(action) && skipped.push(action)),
   };
   if (playActions(cluster, playOptions) && untilMs >= script.lastsMs)
     healAndSettle(cluster, runawayStepLimit(script), options);
@@ -140,11 +147,12 @@ interface PlaybackOptions {
   readonly lastsMs: number;
   readonly maxSteps: number;
   readonly recorded: Action[] | undefined;
+  onSkipped(action: Action): void;
 }
 
 function playActions(
   cluster: Cluster,
-  { faultEvents, source, lastsMs, maxSteps, recorded }: PlaybackOptions,
+  { faultEvents, source, lastsMs, maxSteps, recorded, onSkipped }: PlaybackOptions,
 ): boolean {
   const byName = new Map(faultEvents.map((event) => [event.name, event]));
   for (const action of source) {
@@ -152,7 +160,10 @@ function playActions(
     if (!cluster.runUntil(action.atMs, maxSteps)) return cluster.violation === undefined;
     cluster.tried.add(action.name);
     const description = byName.get(action.name)?.play(cluster, action.args);
-    if (description === undefined) continue;
+    if (description === undefined) {
+      onSkipped(action);
+      continue;
+    }
     recorded?.push(action);
     cluster.injected(action.name);
     cluster.history.add(cluster.nowMs, codeOf(action.name), 0);
