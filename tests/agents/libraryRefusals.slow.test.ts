@@ -42,7 +42,7 @@ it('refuses every bad option before the peer joins', async () => {
     [{ listen: ['127.0.0.1'] }, 'bad-option', 'HOST:PORT'],
     [{ listen: ['localhost:99999'] }, 'bad-option', '"localhost:99999"'],
     [{ peers: ['127.0.0.1:99999'] }, 'bad-option', '"127.0.0.1:99999"'],
-    [{ replaces: 'a' }, 'bad-option', 'peers()'],
+    [{ replaces: '' }, 'bad-option', 'peers()'],
     [{ listen: [busy] }, 'cannot-start', 'EADDRINUSE'],
     [{ http: busy }, 'cannot-start', 'EADDRINUSE'],
     [{ api: true, runDir: '/dev/null/run' }, 'cannot-start', '`runDir`'],

@@ -84,9 +84,8 @@ it('a reinstalled host keeps its ranges twice, while another peer asks for them'
   const join = must(await a.invite());
   const early = await tryOpen('host-0', { join, replaces: host.id });
   expect(early).toMatchObject(refused('cannot-remove'));
-  expect(await tryOpen('host-0', { replaces: 'host' })).toMatchObject({
-    error: { code: 'bad-option', message: expect.stringContaining(host.id) },
-  });
+  expect(await tryOpen('host-0', { replaces: 'host' })).toMatchObject(refused('cannot-remove'));
+  expect(await tryOpen('host-0', { replaces: 'ghost' })).toMatchObject(refused('bad-option'));
   const ended = new AbortController();
   const rivalry = (async () => {
     while (!ended.signal.aborted) {
@@ -110,12 +109,4 @@ it('a reinstalled host keeps its ranges twice, while another peer asks for them'
   host = await open('host-1', { replaces: firstId });
   must(await host.returnRange(ranges[0] as string));
   expect(must(await rival.requestRange(patiently))).toMatchObject([{ cidr: ranges[0] }]);
-});
-
-it('one of two hosts is reinstalled, although its register had no guardians', async () => {
-  const a = await found(pods);
-  const lost = await add('b', a);
-  const ranges = own(lost);
-  await stop(lost, a);
-  expect(own(await add('b-again', a, { replaces: lost.id }))).toEqual(ranges);
 });

@@ -69,6 +69,8 @@ export const warningExamples: Examples<OverlapArguments & WarningArguments> = {
     disk: [{ path: '/var/lib/hedgerow', longestMs: 2000 }],
     'event-loop': [{ longestMs: 4200 }],
   },
+  'names-unverified': { awaited: [{}], refused: [{}] },
+  'ranges-unknown': { replaced: [{ member: 'ID', name: 'birch' }] },
   'state-removed': { database: [{ path: '/var/lib/hedgerow/hedgerow.db' }] },
   'forget-paused': { 'cut-off': [{}], storage: [{ detail }] },
   'no-operator': { 'none-left': [promotion, { ...promotion, sponsors: [] }] },

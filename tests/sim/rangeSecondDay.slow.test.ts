@@ -18,6 +18,10 @@ it('a block of a peer that lacks a quorum is no reason for no-space', () => {
   expect(situations.donorWithoutQuorum(testing)).toBe(undefined);
 });
 
+it('a range that only one of two peers knew stays unused after its host is reinstalled, until it is freed', () => {
+  expect(situations.reinstalledInPair(testing)).toBe(undefined);
+});
+
 it.each(sample(seeds, 29))(
   'a reinstalled host keeps its ranges through crashes: seed %i',
   (seed) => {

@@ -45,8 +45,8 @@ export const pins: readonly Mutant[] = [
     'pinDroppedByCheckpoint',
     'a checkpoint drops the pins of a forgotten member',
     'membership/pins.ts',
-    'return blocks.length > 0 && !this.confirmations()',
-    'return false && !this.confirmations()',
+    'return blocks.length + doubted.length > 0 && !this.haveEnded',
+    'return false && !this.haveEnded',
   ),
   situationMutant(
     'pinsEndedLater',

@@ -61,6 +61,22 @@ export const ranges: readonly Mutant[] = [
     'keeper',
   ),
   situationMutant(
+    'reinstalledInPair',
+    'forcedReplacementFrees',
+    'a replacement that has used force frees all space of the former peer, apart from its known ranges',
+    'ranges/succession.ts',
+    'registers.isOverridden(this.#former) || ',
+    '',
+  ),
+  situationMutant(
+    'reinstalledInPair',
+    'doubtedSpaceTimesOut',
+    'the hold-down of a range that no peer knows ends by its timer',
+    'cluster/blocks/holdDowns.ts',
+    'arePinsInDoubt || ',
+    '',
+  ),
+  situationMutant(
     'reinstalledInFullPool',
     'inheritedViaReserve',
     'a replacement ends the hold-down of a range in one write, and opens it in the next',

@@ -73,15 +73,19 @@ function newcomerStandsDown(sim: Simulator): string | undefined {
 }
 
 /** Starts a new peer on the host of `lost`, which keeps using its ranges. */
-function reinstall(sim: Simulator, lost: SimNode): SimNode {
+function reinstall(sim: Simulator, lost: SimNode, needsForce = false): SimNode {
   const { cluster, member: former } = lost;
-  const ranges = lost.program?.ranges ?? [];
+  const ranges = [...(lost.program?.ranges ?? []), ...(lost.program?.replaces?.ranges ?? [])];
   sim.bury(lost, 'die');
   wait(cluster, 20_000);
-  cluster.tried.add('forget');
+  cluster.tried.add(needsForce ? 'forgetUnsafe' : 'forget');
   const successor = cluster.addNode();
-  const remove = (now: boolean): void =>
-    cluster.after(0, () => successor.isUp && sim.tellForget(successor, former, now));
+  const take = (step: string): void => {
+    if (step === 'end-known-pins') successor.take({ type: 'endKnownPins', former });
+    else if (step === 'remove' && needsForce) sim.tellGiveUp(successor, [former]);
+    else sim.tellForget(successor, former, step === 'end-pins');
+  };
+  const remove = (step: string): void => cluster.after(0, () => successor.isUp && take(step));
   if (successor.program) successor.program.replaces = { former, ranges, remove };
   successor.start();
   return successor;
@@ -127,6 +131,33 @@ function reinstalledInFullPool(sim: Simulator, seed = 7): string | undefined {
     if (isPinned()) return `${former} still pins its ranges`;
   }
   return undefined;
+}
+
+/**
+ * One of two peers gets a range while the other is down, and its host is reinstalled twice. That range stays unused beyond the
+ * hold-down, until an operator frees it.
+ */
+function reinstalledInPair(sim: Simulator): string | undefined {
+  const options = { ranges: true, pools: [pool], tuning: { ...tuning, forgetRestMs: minute } };
+  const cluster = startCluster(sim, 7, 2, options);
+  const [other, lost] = [nodeAt(cluster, 0), nodeAt(cluster, 1)];
+  wait(cluster, 5_000);
+  other.crash('crash', true);
+  request(lost);
+  const unknown = lost.program?.ranges.at(-1);
+  cluster.after(1, () => other.start());
+  const first = reinstall(sim, lost, true);
+  wait(cluster, 10 * minute);
+  const host = reinstall(sim, first, true);
+  wait(cluster, 10 * minute);
+  if (cluster.violation) return cluster.violation.message;
+  if (host.program?.replaces?.ranges.join() !== unknown) return 'the doubt does not come about';
+  sim.tellForget(other, first.member, true);
+  wait(cluster, 5_000);
+  host.program?.requestRange(unknown);
+  wait(cluster, 5_000);
+  const isFreed = host.program?.ranges.some((each) => each === unknown);
+  return cluster.violation?.message ?? (isFreed ? undefined : `${unknown} stays unused`);
 }
 
 /** A reinstalled host is destroyed before it has ended its former peer's pins, and an operator frees its ranges. */
@@ -202,6 +233,7 @@ export const secondDaySituations = {
   refusedNewcomer,
   newcomerStandsDown,
   reinstalledInFullPool,
+  reinstalledInPair,
   replacementDestroyed,
   reclaimedAcrossSnapshot,
   donorWithoutQuorum,

@@ -1,6 +1,6 @@
 // Fixed bugs that runs with ranges have found.
 import { mutant } from '../mutants/types.ts';
-import type { Regression } from './regression.ts';
+import { mutantNamed, type Regression } from './regression.ts';
 
 export const ranges: readonly Regression[] = [
   {
@@ -225,5 +225,26 @@ export const ranges: readonly Regression[] = [
       'wasAbsent',
     ),
     test: ['cluster/blocks/open.test.ts', 'so that the host opens no second one'],
+  },
+  {
+    ...mutant(
+      'replacementAllocatesAtOnce',
+      'a reinstalled peer gives a new name the address of a lost one',
+      '../../node-agent/src/ranges/replace.ts',
+      'mayHaveNames ? ranges',
+      'false ? ranges',
+    ),
+    test: ['../../../tests/agents/reinstalledPeer.slow.test.ts', 'chooses no address until'],
+  },
+  mutantNamed('forcedReplacementFrees'),
+  {
+    ...mutant(
+      'replacementFounds',
+      'the only listed peer founds a second cluster although it has `replaces`',
+      '../../node-agent/src/library/replicas/answer.ts',
+      'role.isReplacement === true',
+      'false',
+    ),
+    test: ['../../../tests/agents/reinstalledPeer.slow.test.ts', 'founds no second cluster'],
   },
 ];

@@ -60,6 +60,8 @@ export interface WarningArguments {
     { readonly members: readonly string[]; readonly pool: string }
   >;
   'unlisted-ranges': { limit: { readonly members: readonly string[]; readonly limit: number } };
+  'names-unverified': Record<'awaited' | 'refused', NoArguments>;
+  'ranges-unknown': { replaced: { readonly member: string; readonly name: string } };
   'range-option': { ignored: { readonly prefix: string; readonly detail: string } };
   'disk-full': { state: { readonly path: string } };
   slow: {
@@ -110,6 +112,9 @@ export interface WarningArguments {
   'server-down': { start: { readonly option: string; readonly detail: string } };
   'few-keys': { one: NoArguments; two: NoArguments };
 }
+
+const confirmRestoreAdvice =
+  'Record each address that allocations() lacks with allocate(name, { address }), then call confirmRestore()';
 
 /** The codes that concern the cluster's membership. All others concern one host. */
 export const membershipCodes: ReadonlySet<string> = new Set<keyof WarningArguments>([
@@ -330,6 +335,40 @@ export const warningsIn = (say: Terms): Catalogue<WarningArguments, Wording> => 
       'event-loop': ({ longestMs }) => ({
         message: `the agent is slow: in the last minute its event loop stalled repeatedly, for up to ${(longestMs / 1000).toFixed(1)} s`,
         remedy: 'Run "top" to see whether the agent lacks CPU or memory',
+      }),
+    },
+  },
+  'names-unverified': {
+    title: 'openRanges awaits confirmRestore()',
+    severity: 'warning',
+    impact: 'allocate() refuses new names. After the first refusal, /readyz returns 503.',
+    steps: applyRemedySteps,
+    runbook: 'docs/reference/ranges.md#restores',
+    messages: {
+      awaited: () => ({
+        message:
+          'the state directory may lack names that are in use, so allocate() would refuse new ones',
+        remedy: confirmRestoreAdvice,
+        severity: 'info',
+      }),
+      refused: () => ({
+        message:
+          'the state directory may lack names that are in use, so allocate() has refused a new one',
+        remedy: confirmRestoreAdvice,
+      }),
+    },
+  },
+  'ranges-unknown': {
+    title: 'A reinstalled host may use unknown ranges',
+    severity: 'warning',
+    impact: 'Its spare space stays unused, and no hold-down in the cluster ends by its timer.',
+    steps: applyRemedySteps,
+    risk: 'Other hosts can then get every range that own() does not list on that host.',
+    runbook: 'docs/reference/ranges.md#reinstall-a-host',
+    messages: {
+      replaced: ({ member, name }) => ({
+        message: `before it was reinstalled, ${name} may have got ranges that no other host knows, so its spare space stays unused`,
+        remedy: `Once that host uses only the ranges that own() lists there, call remove('${member}', { now: true })`,
       }),
     },
   },

@@ -32,6 +32,8 @@ export interface PinStatement {
   readonly member: MemberId;
   readonly sequence: number;
   readonly blocks: readonly Pin[];
+  /** The peers that the member has replaced without being sure of their last statement. Each takes the place of a block. */
+  readonly doubted: readonly MemberId[];
 }
 
 /** A prefix whose hold-down may end while its owner has it by this record. `record` is the start of the record's id. */
@@ -61,6 +63,11 @@ interface MembershipFacts {
 
 const statementEnvelopeOwner = 'pins';
 const confirmationEnvelopeOwner = 'pins-ended';
+
+/** A doubted member travels as a block of a pool that cannot exist, which 0.8.0 stores and ignores. */
+const doubtPoolPrefix = 'doubted ';
+/** The only waiver of a replacement's confirmation. It matches no record, so 0.8.0 too ends only the pins. */
+const replacedWaiver: HoldDownWaiver = { prefix: '0.0.0.0/32', record: 'peer-is-replaced' };
 
 const prefix = z.string().refine(isCanonicalPrefix);
 const statementShape = z.tuple([
@@ -92,8 +99,12 @@ export function signPins(
   network: NetworkId,
   previous: PinStatement | undefined,
   blocks: readonly Pin[],
+  doubted: readonly MemberId[] = [],
 ): SignedRegister {
-  const pairs = blocks.map(({ pool, prefix }) => [pool, prefix]);
+  const pairs = [
+    ...blocks.map(({ pool, prefix }) => [pool, prefix]),
+    ...doubted.map((member) => [doubtPoolPrefix + member, replacedWaiver.prefix]),
+  ].slice(0, maxPins);
   return signPinEntry(signer, network, statementEnvelopeOwner, [
     (previous?.sequence ?? 0) + 1,
     pairs,
@@ -114,6 +125,20 @@ export function signPinsEnded(
   const orderFields = order === undefined ? null : [order.by, order.signature];
   const pairs = waivers.map(({ prefix, record }) => [prefix, record.slice(0, 16)]);
   return signPinEntry(signer, network, confirmationEnvelopeOwner, [member, orderFields, pairs]);
+}
+
+/** Signs the confirmation with which a replacement ends the pins of its former peer, and no hold-down. */
+export function signReplaced(
+  signer: Signer,
+  network: NetworkId,
+  member: MemberId,
+  order: Order | undefined,
+): SignedRegister {
+  return signPinsEnded(signer, network, { member, order, waivers: [replacedWaiver] });
+}
+
+function isByReplacement({ waivers }: PinsEndedConfirmation): boolean {
+  return waivers[0]?.record === replacedWaiver.record;
 }
 
 /** True for an entry that carries a pin statement, valid or not. */
@@ -154,21 +179,47 @@ export class Pins {
 
   /** The statements whose pins have not ended. */
   inForce(): readonly PinStatement[] {
-    const { admissions, registers } = this.#membership;
-    const membersWithEndedPins = new Set(this.confirmations().map(({ member }) => member));
-    return [...this.#statements.values()].filter(
-      ({ member, blocks }) =>
-        blocks.length > 0 &&
-        !membersWithEndedPins.has(member) &&
-        (admissions.wasAdmitted(member) || registers.isGone(member)),
+    return this.#inForce(({ blocks }) => blocks.length > 0);
+  }
+
+  /** The replaced peers that may have had ranges which no statement lists, and for which no operator has given `--now`. */
+  doubted(): readonly MemberId[] {
+    const listed = this.#inForce(({ doubted }) => doubted.length > 0).flatMap(
+      (each) => each.doubted,
     );
+    if (listed.length === 0) return listed;
+    const confirmed = new Set(this.confirmations().map(({ member }) => member));
+    return [...new Set(listed)]
+      .filter((member) => this.#membership.registers.isGone(member) && !confirmed.has(member))
+      .sort();
+  }
+
+  #inForce(isWanted: (statement: PinStatement) => boolean): readonly PinStatement[] {
+    const { admissions, registers } = this.#membership;
+    const membersWithEndedPins = new Set(this.#validConfirmations().map(({ member }) => member));
+    return [...this.#statements.values()].filter(
+      (each) =>
+        isWanted(each) &&
+        !membersWithEndedPins.has(each.member) &&
+        (admissions.wasAdmitted(each.member) || registers.isGone(each.member)),
+    );
+  }
+
+  /** True if an operator or a replacement has ended the member's pins. */
+  haveEnded(member: MemberId): boolean {
+    return this.#validConfirmations().some((each) => each.member === member);
+  }
+
+  /** The confirmations of `forget --now` that count. */
+  confirmations(): readonly PinsEndedConfirmation[] {
+    return this.#validConfirmations().filter((each) => !isByReplacement(each));
   }
 
   /**
    * The confirmations that count: their member has departed, and an operator ordered that. They outlast that operator's
    * revocation, because other members may use the blocks by then.
    */
-  confirmations(): readonly PinsEndedConfirmation[] {
+  #validConfirmations(): readonly PinsEndedConfirmation[] {
     const { admissions, registers } = this.#membership;
     return this.#confirmations.filter(
       ({ member, order, signer }) =>
@@ -206,9 +257,9 @@ export class Pins {
     const latest = this.#statements.get(memberOfPinStatement(entry) ?? '');
     if (latest?.id !== entryId(entry)) return false;
     const { admissions, registers } = this.#membership;
-    const { member, blocks } = latest;
+    const { member, blocks, doubted } = latest;
     if (!registers.isGone(member)) return admissions.wasAdmitted(member);
-    return blocks.length > 0 && !this.confirmations().some((each) => each.member === member);
+    return blocks.length + doubted.length > 0 && !this.haveEnded(member);
   }
 
   /** Adds a statement or a confirmation. Ignores one that is malformed or forged. */
@@ -227,8 +278,11 @@ export class Pins {
     // A rolled-back member may use a sequence twice. The ids then decide, so that all nodes choose the same statement.
     if (sequence < previous.sequence || (sequence === previous.sequence && id < previous.id))
       return;
-    const blocks = pairs.map(([pool, prefix]) => ({ pool, prefix }));
-    this.#statements.set(member, { id, member, sequence, blocks });
+    const listed = pairs.map(([pool, prefix]) => ({ pool, prefix }));
+    const isDoubt = ({ pool }: Pin): boolean => pool.startsWith(doubtPoolPrefix);
+    const blocks = listed.filter((each) => !isDoubt(each));
+    const doubted = listed.filter(isDoubt).map(({ pool }) => pool.slice(doubtPoolPrefix.length));
+    this.#statements.set(member, { id, member, sequence, blocks, doubted });
   }
 
   #addConfirmation(entry: SignedRegister): void {

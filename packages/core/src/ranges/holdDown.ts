@@ -8,7 +8,7 @@ import { containing } from '../estate/index.ts';
 import { decodeProof } from '../register/index.ts';
 import type { Replica } from '../replica/types.ts';
 import type { RangeKeeper } from './keeper.ts';
-import { freeingCall } from './removal.ts';
+import { describeDoubted, freeingCall } from './removal.ts';
 
 /** Says how to end the hold-down of a block that this peer is requesting. Undefined if it knows of none. */
 export function describeHoldDown({ ports }: RangeKeeper, block: Piece): string | undefined {
@@ -19,6 +19,10 @@ export function describeHoldDown({ ports }: RangeKeeper, block: Piece): string |
     state.requests.get(blockKey(pool, prefix))?.obstacle?.kind === 'hold-down';
   if (!isInHoldDown) return undefined;
   const owner = formerOwner(env.replica, block);
+  const doubted = env.replica.pins.doubted();
+  const doubt = doubted.find((each) => each === owner) ?? (owner ? undefined : doubted[0]);
+  if (doubt !== undefined)
+    return `${prefix} is in hold-down. ${describeDoubted(env.replica, doubt)}`;
   const advice =
     owner === undefined
       ? 'Request another range, or wait until the hold-down ends.'

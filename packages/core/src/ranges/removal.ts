@@ -25,7 +25,14 @@ export function describeUnusedRanges(
     const prefixes = blocks.filter((each) => pools.includes(each.pool)).map(({ prefix }) => prefix);
     return prefixes.length === 0 ? [] : [describeRemovedHolder(replica, member, prefixes)];
   });
+  sentences.push(...replica.pins.doubted().map((member) => describeDoubted(replica, member)));
   return sentences.length === 0 ? undefined : sentences.slice(0, maxListed).join(' ');
+}
+
+/** Says why the space of a replaced peer stays unused, and how to free it. */
+export function describeDoubted(replica: Replica, member: MemberId): string {
+  const name = replica.members.get(member)?.name || member;
+  return `The replaced peer ${name} may have had ranges that no other peer knows, so its other space stays unused: once its host uses only what own() lists there, call ${freeingCall(member)}.`;
 }
 
 /** Says that these ranges belong to a removed peer, and how to free them. */

@@ -100,13 +100,14 @@ export class RangeAttempt {
 
   #findOpenBlocks(): Outcome {
     const want = this.#want;
-    const { chosen } = this.#keeper;
+    const { chosen, ports } = this.#keeper;
     const count =
       'blocks' in want
         ? want.blocks.filter((block) => !listsBlock(chosen, block)).length
         : want.chains.length;
-    if (chosen.length + count > maxPins)
-      return refuse('limit', `A peer has at most ${maxPins} ranges. Call returnRange() first.`);
+    const limit = maxPins - (ports.env.replica.pins.of(ports.state.member)?.doubted.length ?? 0);
+    if (chosen.length + count > limit)
+      return refuse('limit', `A peer has at most ${limit} ranges. Call returnRange() first.`);
     return 'blocks' in want
       ? this.#findExactly(want.blocks)
       : this.#findInPools(

@@ -19,7 +19,8 @@ import type { ApiServer } from './server.ts';
  *
  * - `/healthz` is 200 whenever the process responds, unless the agent has stopped after an internal failure.
  * - `/readyz` is 200 if the node is ready or isolated and its host accepts the routes to other nodes, else 503 with its
- *   state. A node that has only `durable=only` pools also needs a name log that serves calls.
+ *   state. A node that has only `durable=only` pools also needs a name log that serves calls. A peer fails from a
+ *   refused name until `confirmRestore`.
  * - `/metrics` exists only if `metrics` is given.
  */
 export async function startHealth(
@@ -70,8 +71,13 @@ function readiness(status: Status): Response {
   const isRefused = waiting.some(({ code }) => code === 'route-refused');
   if (isRefused) return plainText(503, `${state}, and this host refuses routes`);
   if (state !== 'ready' && state !== 'isolated') return plainText(503, state);
-  const problem = nameLogProblem(status);
+  const problem = hasRefusedName(status) ? 'unverified' : nameLogProblem(status);
   return problem ? plainText(503, `names: ${problem}`) : plainText(200, state);
+}
+
+/** A peer whose program never calls `allocate` needs no `confirmRestore`, so only a refusal counts. */
+function hasRefusedName({ notices = [] }: Status): boolean {
+  return notices.some(({ code, cause }) => code === 'names-unverified' && cause === 'refused');
 }
 
 /** Why a node without containers cannot serve names. Containers do not depend on the name log. */

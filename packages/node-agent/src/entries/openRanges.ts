@@ -11,7 +11,6 @@ import { openMember } from '../library/openMember.ts';
 import type { ListSteps } from '../library/openSteps.ts';
 import { parseSettings, type Settings } from '../library/options.ts';
 import type { LibraryRole } from '../library/role.ts';
-import { isMemberId } from '../member/identity/keys/index.ts';
 import { checkStateDirUnused } from '../member/store/index.ts';
 import { catchUp } from '../ranges/catchUp.ts';
 import { rangesHandle } from '../ranges/handle.ts';
@@ -25,9 +24,10 @@ import { optional } from '../support/options.ts';
 import { withServers } from './servers.ts';
 
 /** A peer publishes `value`, a JSON text. */
-function peerRole(value: string | undefined): LibraryRole {
+function peerRole(value: string | undefined, isReplacement: boolean): LibraryRole {
   return {
     kind: 'peer',
+    isReplacement,
     async features() {
       const { ipam } = await import('../ipam/feature.ts');
       const { ranges } = await import('../ranges/feature.ts');
@@ -90,7 +90,7 @@ async function open(allOptions: RangesOptions): Promise<Result<Ranges>> {
     {
       ...settings.value,
       agent: peerOptions(settings.value.agent),
-      role: peerRole(json.value),
+      role: peerRole(json.value, replaces !== undefined),
     },
     options,
     { listSteps, catchUp },
@@ -113,11 +113,11 @@ async function open(allOptions: RangesOptions): Promise<Result<Ranges>> {
 }
 
 function mayFound(
-  { create }: RangesOptions,
+  { create, replaces }: RangesOptions,
   { agent, invitation, list }: Omit<Settings, 'role'>,
 ): boolean {
   const isAllowed = list !== undefined || (create === true && invitation === undefined);
-  return isAllowed && checkStateDirUnused(agent.stateDir).ok;
+  return isAllowed && replaces === undefined && checkStateDirUnused(agent.stateDir).ok;
 }
 
 /** Checks the option `ranges` before anything is stored. Only a founder knows the pools by then. */
@@ -144,17 +144,16 @@ function checkFirstRanges(
     : wantOfPrefixes(pools, zone, ranges);
 }
 
-/** Checks the option `replaces` before anything is stored. Only a member knows which ids exist. */
+/** Checks the option `replaces` before anything is stored. Only a member knows which peers exist. */
 function checkReplaces(
   { replaces, create }: RangesOptions,
-  { agent, invitation }: Omit<Settings, 'role'>,
+  { invitation }: Omit<Settings, 'role'>,
 ): Result<void> {
   if (replaces === undefined) return ok(undefined);
-  const wouldJoin = checkStateDirUnused(agent.stateDir).ok;
-  if (typeof replaces !== 'string' || replaces === '' || (wouldJoin && !isMemberId(replaces)))
+  if (typeof replaces !== 'string' || replaces === '')
     return refuse(
       'bad-option',
-      "`replaces` must be a peer's id, not its name. Find the id with peers() on a running peer.",
+      '`replaces` must be the name or the id of a peer, as peers() shows it on a running one.',
     );
   return create && !invitation
     ? refuse('bad-option', '`replaces` needs an existing cluster. Pass `join` instead of `create`.')

@@ -53,6 +53,7 @@ export class Allocations {
   readonly #byName = new Map<string, readonly RangeAllocation[]>();
   readonly #taken = new TakenAddresses();
   #isUnverified = false;
+  #hasRefusedName = false;
 
   private constructor(notes: Notes) {
     this.#notes = notes;
@@ -91,10 +92,17 @@ export class Allocations {
     return this.#isUnverified;
   }
 
+  /** True if this start has refused a name, and is still suspended. */
+  get hasRefusedName(): boolean {
+    return this.#hasRefusedName;
+  }
+
   /** Ends `suspend`. Codes: `storage-...`. */
   resume(): Result<void> {
     const stored = this.#notes.putNotes({ [unverifiedNoteName]: undefined });
-    if (stored.ok) this.#isUnverified = false;
+    if (!stored.ok) return stored;
+    this.#isUnverified = false;
+    this.#hasRefusedName = false;
     return stored;
   }
 
@@ -133,7 +141,9 @@ export class Allocations {
           ? this.#chooseExactly(name, source.pool, requested)
           : this.#choose(name, source);
       // Recording one address after a restore must not depend on a choice in another pool.
-      if (requested && !chosenAllocation.ok && chosenAllocation.error.code === 'restored') continue;
+      const isUnverified = !chosenAllocation.ok && chosenAllocation.error.code === 'restored';
+      if (requested && isUnverified) continue;
+      this.#hasRefusedName ||= isUnverified;
       if (!chosenAllocation.ok) return chosenAllocation;
       all.push(chosenAllocation.value);
     }
@@ -234,7 +244,7 @@ export class Allocations {
     if (this.#isUnverified)
       return refuse(
         'restored',
-        'The state directory was copied, moved or restored, so addresses that seem free may be in use. Record each one that allocations() lacks with allocate(name, { address }), then call confirmRestore().',
+        'The state directory was copied, moved, restored or replaced, so addresses that seem free may be in use. Record each one that allocations() lacks with allocate(name, { address }), then call confirmRestore().',
       );
     const cursor = this.#notes.note(cursorNotePrefix + pool.name);
     if (!cursor.ok) return cursor;

@@ -15,6 +15,7 @@ import type { RangesFeature } from './peer.ts';
 import { rangePoolRules } from './poolRules.ts';
 import { markPeerState } from './stateKind.ts';
 import { rangeAddresses, withRangeUsage } from './views.ts';
+import { doubtWarnings, restoreWarnings } from './warnings.ts';
 
 /** The feature of a peer, which publishes `value`, a JSON text. Codes: `state-kind`, `state-damaged`. */
 export function ranges(value: string | undefined): FeatureSpec {
@@ -71,7 +72,12 @@ function rangesFeature(own: OwnRanges, kinds: KindWatcher): RangesFeature {
     received: (from, message) => own.transfers.received(from, message),
     onIdle: () => own.onIdle(),
     extendRoutesReply: (reply) => ({ ...reply, isPeer: true }),
-    warnings: (isFull) => [...lostStateWarnings(own.node), ...omittedHostWarnings(kinds, isFull)],
+    warnings: (isFull) => [
+      ...lostStateWarnings(own.node),
+      ...restoreWarnings(own),
+      ...doubtWarnings(own),
+      ...omittedHostWarnings(kinds, isFull),
+    ],
     extendStatus: (status) => ({
       ...status,
       pools: status.pools.map((pool) => withRangeUsage(own, pool)),

@@ -33,7 +33,13 @@ import { devicePool } from './nameLog/pool.ts';
 import { nameLogLivenessChecker, nameLogWorkload } from './nameLog/workload.ts';
 import { bootForgottenNode } from './pins.ts';
 import { forgetRunningNode, probedBlocksChecker, shortHoldDownMs } from './probes.ts';
-import { appliesToPeers, drawRangeOptions, hasRanges } from './ranges.ts';
+import {
+  appliesToPeers,
+  drawRangeOptions,
+  drawSmallReinstall,
+  hasRanges,
+  hasSmallReinstall,
+} from './ranges.ts';
 import { requestActions, requestAddress } from './requests.ts';
 import { returnDuringForget, returnDuringForgetActions } from './returnDuringForget.ts';
 import { slowHardware, slowHardwareActions } from './slowHardware.ts';
@@ -79,7 +85,8 @@ type Feature =
   | keyof typeof seedShareByScriptedFeature
   | 'zonedPools'
   | 'hostRanges'
-  | 'ranges';
+  | 'ranges'
+  | 'smallReinstall';
 
 /**
  * The share of seeds that have each of these events. They are drawn more often than other faults, because they are part
@@ -165,7 +172,10 @@ export function featuresOf(seed: number): readonly string[] {
     ...draw(seedShareByFeature, new Random(seed, 31)),
     ...draw(seedShareByScriptedFeature, new Random(seed, 61)),
   ];
-  if (hasRanges(seed)) return [...features.filter(appliesToPeers), 'ranges'];
+  if (hasRanges(seed)) {
+    const reinstall = hasSmallReinstall(seed) ? ['smallReinstall'] : [];
+    return [...features.filter(appliesToPeers), 'ranges', ...reinstall];
+  }
   if (hasZonedPools(seed)) features.push('zonedPools');
   if (!drawsHostRanges(seed)) return features;
   return [...features.filter((name) => name !== 'singleAddresses'), 'hostRanges'];
@@ -211,7 +221,10 @@ export function mainMix(seed: number): ReturnType<Preset> {
     ...(has('yjsReplica') && { replica: createYjsReplica, encoding: yjsEncoding }),
   };
   const runDurationMs = 600_000;
-  const { nodes, joins } = drawStartAndJoins(has, new Random(seed, 62), size);
+  const start = has('smallReinstall')
+    ? drawSmallReinstall(new Random(seed, 188))
+    : drawStartAndJoins(has, new Random(seed, 62), size);
+  const { nodes } = start;
   const events = {
     faults: drawFaults(new Random(seed, 33), faultSharesOf(has)),
     actions: [
@@ -219,10 +232,10 @@ export function mainMix(seed: number): ReturnType<Preset> {
       ...(has('ranges') ? [] : durableActions(seed)),
       ...scriptedActions(has, seed, runDurationMs),
       ...(has('ranges') ? [] : slowScanActions(seed, nodes, runDurationMs)),
-      ...joins,
+      ...start.actions,
     ],
   };
-  return { script: { seed, nodes, lastsMs: runDurationMs, events }, options };
+  return { script: { seed, nodes, lastsMs: runDurationMs, isDrawn: true, events }, options };
 }
 
 /**
@@ -277,15 +290,15 @@ function drawStartAndJoins(
   has: (feature: Feature) => boolean,
   random: Random,
   size: number,
-): { readonly nodes: number; readonly joins: readonly Action[] } {
-  if (!has('smallStart')) return { nodes: size, joins: [] };
+): { readonly nodes: number; readonly actions: readonly Action[] } {
+  if (!has('smallStart')) return { nodes: size, actions: [] };
   const nodes = 1 + random.below(2);
   const length = random.chance(2 / 3) ? size - nodes : 0;
   const joins = Array.from({ length }, () => action(random.below(400_000), 'join'));
   const hasJoinDuringOutage = nodes === 2 && random.chance(0.6);
   return {
     nodes,
-    joins: hasJoinDuringOutage ? [...drawJoinDuringOutage(random), ...joins] : joins,
+    actions: hasJoinDuringOutage ? [...drawJoinDuringOutage(random), ...joins] : joins,
   };
 }
 

@@ -2,6 +2,7 @@
  * Hold-downs. A forgotten member's blocks wait before they are reused, because its containers may
  * still run. The wait is extended while a guardian is in contact with that member (see guarding/departedContact.ts).
  * A holding that another member pins has no timer: it is in `pinnedHoldDowns`, and not in `holdDownDeadlines` (see pinned.ts).
+ * While a replaced peer's pins are in doubt, any holding may be one of its ranges, so none has a timer.
  */
 import {
   covers,
@@ -59,12 +60,13 @@ function syncTimersWithPins(turn: Turn): void {
   const { holdDownDeadlines, pinnedHoldDowns, holdDownExtensions } = sliceOf(state, 'blocks');
   if (holdDownDeadlines.size === 0 && pinnedHoldDowns.size === 0) return;
   const isPinned = createPinCheck(turn);
+  const arePinsInDoubt = env.replica.pins.doubted().length > 0;
   for (const holding of estateOf(state).holdings) {
     if (holding.use !== 'resting') continue;
     const key = blockKey(holding.pool, holding.prefix);
     const untilMs = holdDownDeadlines.get(key) ?? pinnedHoldDowns.get(key);
     if (untilMs === undefined) continue;
-    if (isPinned(holding)) {
+    if (arePinsInDoubt || isPinned(holding)) {
       pinnedHoldDowns.set(key, untilMs);
       holdDownDeadlines.delete(key);
       holdDownExtensions.delete(key);

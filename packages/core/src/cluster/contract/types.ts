@@ -183,6 +183,10 @@ export type Input =
   | ({ readonly type: 'rangeOpen'; readonly request?: number } & Piece)
   /** The program of a peer replaces the departed member `former`, and asks for one of the blocks that it pins. */
   | ({ readonly type: 'inherit'; readonly former: MemberId } & Piece)
+  /** That program cannot be sure of the last pin statement of `former`. It repeats the input until its own statement says so. */
+  | { readonly type: 'doubtPins'; readonly former: MemberId }
+  /** That program has all known ranges of `former`, and ends their pins. `order` is needed unless this node is an operator or the heir. */
+  | { readonly type: 'endKnownPins'; readonly former: MemberId; readonly order?: Order }
   /** The program of a peer confirms that its copied state directory lacks nothing. */
   | { readonly type: 'restoreConfirmed' }
   /** The first start of a peer was refused, so the connected members should replace it as a guardian. */

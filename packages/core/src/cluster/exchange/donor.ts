@@ -166,8 +166,9 @@ function grantRequestedBlock(
     intent.pool === pool.name &&
     intent.prefix === block;
   if (isIntentPending(state, isQueued)) return undefined;
-  if (!quotaAllowsBlock(turn, to, pool, block)) return grantRefusal('quota', 'pool', {});
   const staysInHoldDown = !isWaiting && holdsPinnedBlock(turn, { pool: pool.name, prefix: block });
+  if (!staysInHoldDown && !quotaAllowsBlock(turn, to, pool, block))
+    return grantRefusal('quota', 'pool', {});
   const { refusal, shouldClose } = staysInHoldDown
     ? {}
     : checkRequestedBlock(turn, pool, block, usage);

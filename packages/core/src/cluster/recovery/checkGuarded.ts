@@ -311,7 +311,7 @@ function noGuardiansRefusal(turn: Turn, member: MemberId): ForgetRefusal {
 }
 
 /** Signs the order to forget a member, if this node is an operator. */
-function signForgetOrder({ state, env }: Turn, member: MemberId): Order | undefined {
+export function signForgetOrder({ state, env }: Turn, member: MemberId): Order | undefined {
   if (!env.replica.admissions.mayOrder(state.member)) return undefined;
   return signOrder(state.network, env.signer, member);
 }

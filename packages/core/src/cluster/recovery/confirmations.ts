@@ -20,6 +20,7 @@ import { decodeProof } from '../../register/index.ts';
 import type { Env } from '../contract/index.ts';
 import { estateOf, type NodeState, sliceOf, type Turn } from '../state/index.ts';
 import { isEntryPending, queueIntent } from '../writes/index.ts';
+import { answersFor, settlesDoubt } from './doubts.ts';
 
 /** Remembers whether the operator's latest command for this member had `--now`. */
 export function recordForgetConfirmation(
@@ -57,7 +58,10 @@ export function publishForgetConfirmations(turn: Turn): void {
       : [];
     // The space of the members that the same census removed waits for this confirmation, even if it has no waivers.
     const isAwaited = pins.length > 0 || env.replica.registers.overriddenWith(member).length > 0;
-    const entryCount = Math.max(isAwaited ? 1 : 0, Math.ceil(holdDownWaivers.length / maxPins));
+    const entryCount = Math.max(
+      isAwaited || settlesDoubt(env.replica, member) ? 1 : 0,
+      Math.ceil(holdDownWaivers.length / maxPins),
+    );
     const entries = Array.from({ length: entryCount }, (_, index) => {
       const batch = holdDownWaivers.slice(index * maxPins, (index + 1) * maxPins);
       return signPinsEnded(env.signer, state.network, { member, order, waivers: batch });
@@ -106,19 +110,34 @@ function waiversForReclaimedSpace({ env }: Turn, member: MemberId): readonly Hol
     .map(({ prefix, record }) => ({ prefix, record }));
 }
 
+/** A prefix that an heir took from a departed member, which had it by the record `predecessor`. */
+interface Reclaim extends HoldDownWaiver {
+  readonly from: MemberId;
+  readonly predecessor: string;
+}
+
 /** The prefixes that an heir took from departed members, and whose hold-down a confirmation for that member ends. */
-function reclaimsBy(
-  { replica }: Pick<Env, 'replica'>,
-  heir: MemberId,
-): readonly (HoldDownWaiver & { readonly from: MemberId })[] {
+function reclaimsBy(env: Pick<Env, 'replica'>, heir: MemberId): readonly Reclaim[] {
+  return allReclaimsBy(env, heir).filter((each) => !mayBeHeldForAnother(env, each));
+}
+
+function mayBeHeldForAnother(env: Pick<Env, 'replica'>, { from, predecessor }: Reclaim): boolean {
+  if (!holdDownRecordKinds.has(env.replica.view.kindOf(predecessor))) return false;
+  if (env.replica.pins.doubted().length === 0) return true;
+  const earlier = allReclaimsBy(env, from).find(({ record }) => record === predecessor);
+  if (earlier === undefined || !answersFor(env.replica, from, earlier.from)) return true;
+  return mayBeHeldForAnother(env, earlier);
+}
+
+function allReclaimsBy({ replica }: Pick<Env, 'replica'>, heir: MemberId): readonly Reclaim[] {
   return replica.recordsBy(heir).flatMap((id) => {
     const entry = replica.get(id);
     if (entry?.type !== 'ownership' || entry.body.kind !== 'reclaim') return [];
     const { body, certificate } = entry;
     const proof = certificate && decodeProof(certificate);
     if (!proof?.ok) return [];
-    if (holdDownRecordKinds.has(replica.view.kindOf(body.predecessors[0] ?? ''))) return [];
-    return [{ prefix: body.prefix, record: recordId(body), from: proof.value.owner }];
+    const [predecessor = ''] = body.predecessors;
+    return [{ prefix: body.prefix, record: recordId(body), from: proof.value.owner, predecessor }];
   });
 }
 

@@ -13,6 +13,7 @@ export {
   onCollectNotice,
   onForget,
   settleGrantsWhileLeaving,
+  signForgetOrder,
   withOwnGuardiansVotes,
 } from './checkGuarded.ts';
 export {

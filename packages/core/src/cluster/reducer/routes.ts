@@ -95,6 +95,8 @@ import {
 } from '../replication/index.ts';
 import {
   onAddressRequested,
+  onDoubtPins,
+  onEndKnownPins,
   onFreeRangeRefused,
   onInheritBlock,
   onRequestRefused,
@@ -194,6 +196,10 @@ function onHostInput(turn: Turn, input: Input): void {
       return onDemand(turn, demandOf(input));
     case 'inherit':
       return onInheritBlock(turn, input);
+    case 'doubtPins':
+      return onDoubtPins(turn, input);
+    case 'endKnownPins':
+      return onEndKnownPins(turn, input);
     case 'published':
     case 'rangeOpen':
       return onBlockPublished(turn, input);

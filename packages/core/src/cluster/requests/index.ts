@@ -4,7 +4,7 @@
  * Never: decide who owns a block.
  */
 export { freeRangesWakeMs, onFreeRangeRefused, seekFreeRanges } from './freeRanges.ts';
-export { onInheritBlock } from './inherit.ts';
+export { onDoubtPins, onEndKnownPins, onInheritBlock } from './inherit.ts';
 export { ensureNamedRanges } from './namedRanges.ts';
 export {
   expireRequests,

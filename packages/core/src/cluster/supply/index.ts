@@ -36,6 +36,7 @@ export {
   onPinsStored,
   pinsWakeMs,
   pollPinsSoon,
+  publishDoubt,
   repeatPinPoll,
 } from './pinning.ts';
 export { hasFewFreeAddresses } from './plan.ts';

@@ -68,6 +68,24 @@ function blocksToPin({ state, env }: NodeContext): readonly Piece[] {
   return all.length > maxPins ? all.slice(0, maxPins) : all;
 }
 
+/** The doubted members of this node's statement that no operator has confirmed since. */
+function doubtsToKeep({ state, env }: NodeContext): readonly MemberId[] {
+  const { pins } = env.replica;
+  const published = pins.of(state.member)?.doubted ?? [];
+  if (state.offline?.awaitsChoice) return published;
+  return published.filter((member) => !pins.confirmations().some((each) => each.member === member));
+}
+
+/** Adds a replaced peer to the doubted members of this node's statement. The caller repeats it until the statement has it. */
+export function publishDoubt(turn: Turn, former: MemberId): void {
+  const { state, env } = turn;
+  const latest = env.replica.pins.of(state.member);
+  if (latest === undefined || isPublishingPins(state)) return;
+  const doubted = [...latest.doubted, former];
+  const statement = signPins(env.signer, state.network, latest, latest.blocks, doubted);
+  queueIntent(turn, { kind: 'publish', entries: [statement] });
+}
+
 function isSubset(subset: readonly Piece[], all: readonly Piece[] | undefined): boolean {
   return blocksWithout(subset, all).length === 0;
 }
@@ -90,13 +108,17 @@ export function advancePinning(turn: Turn): void {
   const awaitsChoice = state.offline?.awaitsChoice === true;
   // A program's first statement is empty. It gives the poll something to ask about, and never outranks a later one.
   const lacksStatement = awaitsChoice && latest === undefined;
-  const isCurrent = blocks.length === publishedPins.length && isSubset(blocks, publishedPins);
+  const doubted = doubtsToKeep(turn);
+  const isCurrent =
+    blocks.length === publishedPins.length &&
+    isSubset(blocks, publishedPins) &&
+    doubted.length === (latest?.doubted.length ?? 0);
   // A peer without ranges repeats that statement, or the others would take it for a newcomer that was refused.
   const seemsNew = state.offline?.isEstablished && latest !== undefined && isFirstStatement(latest);
   if (lacksStatement || seemsNew || !isCurrent) {
     queueIntent(turn, {
       kind: 'publish',
-      entries: [signPins(env.signer, state.network, latest, blocks)],
+      entries: [signPins(env.signer, state.network, latest, blocks, doubted)],
     });
     return;
   }

@@ -124,13 +124,18 @@ function isQuarantined(cluster: World, member: string): boolean {
 function checkViewCorrect(cluster: World): string | undefined {
   const replica = replicatingNodes(cluster)[0]?.replica;
   for (const { member, holdings } of cluster.registers.all()) {
-    for (const { pool, prefix } of holdings) {
+    for (const { pool, prefix, record } of holdings) {
       const piece = replica?.view.lookup(pool, prefix);
       if (piece?.owner === member || excusesDoubleGrant(cluster, 'L1', { pool, prefix })) continue;
       // A census reassigned this space, so the old register's holding is void.
       if (cluster.givenUp.hasAll(member, { pool, prefix })) continue;
-      // A force-forget undoes the addition of a pool that only the named members knew of.
-      const isUndone = replica?.registers.isOverridden(member) && !replica.pools.current.has(pool);
+      // A force-forget undoes the addition or growth of a pool that only the named members knew of.
+      const isAdded = !cluster.space.all.some((each) =>
+        covers(prefixOf(each.prefix), prefixOf(prefix)),
+      );
+      const isUnknown =
+        !replica?.pools.current.has(pool) || (isAdded && replica.view.status(record) === undefined);
+      const isUndone = replica?.registers.isOverridden(member) && isUnknown;
       if (isUndone && recordExcuse(cluster, undoneChange, 'L1')) continue;
       if (mayBeUnpublished(cluster, member, pool, prefix)) continue;
       if (hasNoQuorum(cluster, member)) continue;

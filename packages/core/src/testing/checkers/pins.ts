@@ -123,11 +123,18 @@ class LostRanges {
   }
 }
 
-/** True if the peer that replaces `former` on its host pins the block by now. That pin then counts, until an operator ends it. */
-function isPinnedByReplacement(former: Machine, block: number): boolean {
-  return former.cluster.nodes.some(
-    (node) => node.program?.replaces?.former === former.member && pinsOnDisk(node).includes(block),
-  );
+/**
+ * True if the peer that replaces `former` on its host answers for the block by now: it pins it, or has ended the known pins, and
+ * the host awaits no range there. `rangesInherited` judges the awaited ones.
+ */
+function isPinnedByReplacement({ cluster, member }: Machine, block: number): boolean {
+  return cluster.nodes.some((node) => {
+    const { former, hasEndedKnownPins, ranges = [] } = node.program?.replaces ?? {};
+    if (former !== member) return false;
+    if (pinsOnDisk(node).includes(block)) return true;
+    const isAwaited = !node.isDead && ranges.includes(cluster.space.prefixOf(block));
+    return hasEndedKnownPins === true && !isAwaited;
+  });
 }
 
 /** Checks each change of a register against the pins on the disks of all other members, dead or alive. */

@@ -105,12 +105,18 @@ export function rangesKept(): Checker {
 export function rangesInherited(): Checker {
   const forgetNowCommands = new ForgetNowCommands();
   const freed = new Set<string>();
+  /** A host that is reinstalled again still awaits what its earlier peers have not got, unless an operator has freed that. */
+  const isFreed = ({ cluster, program }: Machine, range: Cidr): boolean => {
+    const { former = '', ranges = [] } = program?.replaces ?? {};
+    if (!ranges.includes(range)) return false;
+    return freed.has(former) || cluster.nodesOf(former).some((each) => isFreed(each, range));
+  };
   const awaited = ({ nodes }: World): readonly (readonly [Machine, Cidr])[] =>
     nodes.flatMap((host) => {
-      const { former = '', ranges = [] } = host.program?.replaces ?? {};
-      if (host.isDead || freed.has(former) || isRemoved(host.cluster, host.member)) return [];
+      const { ranges = [] } = host.program?.replaces ?? {};
+      if (host.isDead || isRemoved(host.cluster, host.member)) return [];
       return ranges
-        .filter((range) => !limitOfRange(host, range))
+        .filter((range) => !isFreed(host, range) && !limitOfRange(host, range))
         .map((range) => [host, range] as const);
     });
   return {

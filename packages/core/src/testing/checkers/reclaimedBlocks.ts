@@ -21,6 +21,15 @@ interface ReclaimedBlock {
   readonly waivers: ForgetNowCommand[];
 }
 
+/** The peers that this member's host ran before it, as far as their replacement has kept their space unused. */
+function earlierPeersOf(cluster: World, member: string): readonly string[] {
+  return cluster.nodesOf(member).flatMap(({ program, cluster: { nodes } }) => {
+    const former = program?.replaces?.former;
+    const isDoubted = nodes.some(({ replica }) => replica?.pins.of(member)?.doubted.length);
+    return former !== undefined && isDoubted ? [former, ...earlierPeersOf(cluster, former)] : [];
+  });
+}
+
 /** Tracks the blocks taken from members during one run, and checks their hold-downs. */
 export class ReclaimedBlocks {
   private reclaims: ReclaimedBlock[] = [];
@@ -88,8 +97,9 @@ export class ReclaimedBlocks {
       cause === 'census' &&
       cluster.givenUp.has(member, block) &&
       !cluster.givenUp.has(listed, block);
+    const peers = [member, ...earlierPeersOf(cluster, member)];
     for (const each of this.reclaims)
-      if (each.member === member || wasOnlyListed(each) || pinnedBlocks.includes(each.block))
+      if (peers.includes(each.member) || wasOnlyListed(each) || pinnedBlocks.includes(each.block))
         each.waivers.push(command);
   }
 

@@ -17,10 +17,12 @@ interface Reinstallation {
   ranges: readonly Cidr[];
   /** True once the program has ordered the end of the former peer's pins. */
   hasEndedPins?: boolean;
+  /** True once it has ended only the pins that it knew. */
+  hasEndedKnownPins?: boolean;
   /** A start waits until this virtual time before it continues the replacement, as for its value or an edit of its pools. */
   resumesAtMs?: number;
-  /** Orders the former peer's removal. */
-  remove(now: boolean): void;
+  /** Takes a step of the former peer's removal. */
+  remove(step: 'remove' | 'end-pins' | 'end-known-pins'): void;
 }
 
 /**

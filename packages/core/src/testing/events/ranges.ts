@@ -1,10 +1,12 @@
 /** The events of a run with the option `ranges`: what programs call, and how operators replace their hosts. */
 import { isRetired } from '../../replica/checkpoints.ts';
 import type { Argument, FaultEvent, Machine } from '../contract/index.ts';
+import { bury } from '../machine/index.ts';
 import { allowGoBackAgain, isRemoved } from '../truth/index.ts';
 import { nodeDeathEvent, tellForget } from './departures.ts';
 import { guardedRollbackEvent } from './disks.ts';
 import { nodeAt, rateOf } from './pick.ts';
+import { canReinstall, startReplacement } from './reinstall.ts';
 
 /** The names of the events for ranges. */
 export type RangeEventName =
@@ -195,19 +197,13 @@ const reinstallPeer = defineEvent(
     const { member: former, program } = lost;
     if (program?.own === undefined || isRemoved(cluster, former)) return undefined;
     if (cluster.nodesOf(former).length > 1 || cluster.liars.has(former)) return undefined;
-    const { ranges } = program;
-    if (nodeDeathEvent.play(cluster, [pick]) === undefined) return undefined;
+    if (lost.isGone || !canReinstall(lost)) return undefined;
+    const ranges = [...program.ranges, ...(program.replaces?.ranges ?? [])];
+    bury(lost, 'die');
     lost.buriedBy = undefined;
     cluster.tried.add('die');
     cluster.after(joinMs, () => {
-      const successor = cluster.addNode();
-      const remove = (now: boolean): void => {
-        cluster.tried.add('forget');
-        // The program calls from within a step of its agent.
-        cluster.after(0, () => successor.isUp && tellForget(successor, former, now));
-      };
-      if (successor.program) successor.program.replaces = { former, ranges, remove };
-      successor.start();
+      const successor = startReplacement(lost, ranges);
       cluster.after(killMs, () => restart(successor, replacementRestartMs));
     });
     return `${lost.name} loses its state directory, while its host uses ${ranges.join(' ')}`;

@@ -275,7 +275,8 @@ export class SimRangeProgram implements RangeProgram {
     else if (nowMs - this.#removedAtMs >= removalRetryMs) {
       this.#removedAtMs = nowMs;
       replaces.hasEndedPins ||= step.value === 'end-pins';
-      replaces.remove(step.value === 'end-pins');
+      replaces.hasEndedKnownPins ||= step.value === 'end-known-pins';
+      replaces.remove(step.value);
     }
   }
 

@@ -35,6 +35,26 @@ describe("the simulator's check function", () => {
     expect(done.coverage.faults.get('crash')).toBeGreaterThan(0);
   });
 
+  it.each([2, 3])('reinstalls a peer in a cluster of %i', (nodes) => {
+    const actions = [action(minute, 'reinstallPeer', { node: 1 })];
+    const peers = { ranges: true, pools: ['vms=10.155.0.0/21,block=24'], workload: {} };
+    const { coverage } = check({ ...small, ...peers, seeds: 1, nodes, actions });
+    expect(coverage.faults.get('reinstallPeer')).toBe(1);
+  });
+
+  it('fails if a scripted event does not happen, unless the script was drawn', () => {
+    const actions = [action(0, 'die', { node: 0 })];
+    const options = { nodes: 1, seeds: 1, lastsMs: 1_000, actions };
+    expect(() => check({ ...options, faults: {} })).toThrow(
+      'die node=0" did not happen with seed 1',
+    );
+    expect(() => check({ ...options, faults: { crash: 1 } })).toThrow('did not happen in any run');
+    const events = { actions, net: [], writeErrors: 0 };
+    const script = { seed: 1, nodes: 1, lastsMs: 1_000, events };
+    expect(() => check({ script })).toThrow('did not happen');
+    expect(check({ script: { ...script, isDrawn: true } }).runs).toBe(1);
+  });
+
   it.each<[string, CheckOptions]>([
     ['hosts', {}],
     ['peers', { ranges: true }],

@@ -17,7 +17,7 @@ const invitationReuseMs = 60_000;
 
 /** Creates the service that answers for this replica, before and after its agent starts. */
 export function pollService(self: LocalReplica): PollService {
-  const { start, entries, notes, keys, options } = self;
+  const { start, entries, notes, keys, options, role } = self;
   const invite = createInviter(self);
   function answer(question: unknown): Answer {
     const { member, entry = '', wantsInvitation, offer } = questionShape.parse(question);
@@ -26,7 +26,8 @@ export function pollService(self: LocalReplica): PollService {
     if (running === undefined) {
       if (offer !== undefined) self.offer = { ...self.offer, ...offer };
       const hasOffer = self.offer !== undefined;
-      return { ...ownFields, isEmpty: hasNeverHeldMember(options.stateDir), hasOffer };
+      const isEmpty = hasNeverHeldMember(options.stateDir);
+      return { ...ownFields, isEmpty, hasOffer, isReplacement: role.isReplacement === true };
     }
     const { agent } = running;
     if (isLeavingOrRemoved(agent)) return { ...ownFields, isEmpty: false };

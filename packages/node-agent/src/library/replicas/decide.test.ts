@@ -37,6 +37,14 @@ function advance(replica: Replica, reach: (entry: string) => Replica | undefined
   poll.clear();
 }
 
+it.each(entries)('no peer founds a cluster while %s has `replaces`', (replacement) => {
+  const answers = entries.map((entry) => {
+    const answer = { ...answerOf({ start: entry }), isReplacement: entry === replacement };
+    return [entry, ok(answer)] as const;
+  });
+  for (const start of entries) expect(chooseFoundOrJoin(new Map(answers), start).type).toBe('wait');
+});
+
 const faults = fc.oneof(
   { weight: 4, arbitrary: fc.constant('none') },
   fc.constantFrom('crash', 'silence', 'stale record'),

@@ -49,6 +49,8 @@ export function chooseFoundOrJoin(
   // The unlisted peer may reach only some hosts, as while its ARP cache has the addresses of replaced ones.
   if (offer !== undefined || [...poll.values()].some((each) => each.ok && each.value.hasOffer))
     return wait(`A peer that \`replicas\` lacks has a cluster. ${offer?.obstacle ?? ''}`.trim());
+  if ([...poll.values()].some((each) => each.ok && each.value.isReplacement))
+    return wait('A listed peer has `replaces`, so a cluster exists. Start one of its peers.');
   const answers = unanimousAnswers(poll);
   if (!answers.ok) return wait(answers.error.message);
   if (!answers.value.every(({ isEmpty }) => isEmpty))

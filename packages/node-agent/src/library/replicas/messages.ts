@@ -27,6 +27,8 @@ export interface Answer {
   readonly isEmpty: boolean;
   /** True if an unlisted peer that has a cluster has polled this empty one. */
   readonly hasOffer?: boolean | undefined;
+  /** True if this empty peer has the option `replaces`, which says that a cluster exists. Releases up to 0.8.0 omit it. */
+  readonly isReplacement?: boolean | undefined;
   /** Present while an agent runs that is neither leaving nor removed. */
   readonly cluster?: ClusterAnswer | undefined;
 }
@@ -61,6 +63,7 @@ export const answerShape: z.ZodType<Answer> = z.object({
   entries: z.array(z.string()),
   isEmpty: z.boolean(),
   hasOffer: z.boolean().optional(),
+  isReplacement: z.boolean().optional(),
   cluster: z
     .object({
       network: z.string(),
