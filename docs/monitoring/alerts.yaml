@@ -101,7 +101,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: The run directory lost allocation records."
           description: |-
-            The affected blocks are closed, and the host neither requests nor grants space. Running containers keep their addresses; new ones get addresses until the reserve is used up. `hedgerow status` on that host shows the alarm.
+            The affected blocks are closed, and the host neither requests nor grants space. Running containers keep their addresses; new ones get addresses until the reserve is used up, but a closed range is not replaced. `hedgerow status` on that host shows the alarm.
             1. Stop all containers on this host, or drain it.
             2. Run `hedgerow run-dir accept-loss`, or reboot the machine.
             3. Exclude the run directory from cleanup jobs such as systemd-tmpfiles.

@@ -1,5 +1,6 @@
 // Hosts in a pool with subnet=block: which ranges they get and keep, and what they say when they lack one.
 
+import { globSync, rmSync } from 'node:fs';
 import { must } from '@hedgerow/core';
 import { type Agent, type AgentOptions, createAgent } from '@hedgerow/node-agent';
 import { afterEach, expect, it } from 'vitest';
@@ -82,6 +83,42 @@ it('a host opens a second range only when a container waits for it', async () =>
   expect([rangesOf(a).length, a.status().waiting]).toEqual([1, []]);
   must(await allocate(options, '6'));
   expect(rangesOf(a)).toHaveLength(2);
+});
+
+it('a range reopens with its allocations after a changed machine id is confirmed', async () => {
+  const options = hostsIn(createHome(cleanup))('a');
+  const on = (digit: string) => ({ ...options, machine: { machine: `${digit.repeat(31)}1` } });
+  const first = await foundAndStart(cleanup, on('a'), 'pods=10.90.0.0/24,block=29,subnet=block');
+  must(await first.untilReady());
+  const web = must(await allocate(options, 'web'));
+  await first.stop();
+  const suspect = await start(cleanup, on('b'));
+  expect(await allocate(options, 'early', 0)).toMatchObject({ ok: false });
+  await suspect.stop();
+
+  const confirmed = await start(cleanup, { ...on('b'), adopt: true });
+  must(await confirmed.untilReady());
+  expect(must(await allocate(options, 'db'))).not.toEqual(web);
+  expect(must(await allocate(options, 'web'))).toEqual(web);
+  expect(rangesOf(confirmed)).toEqual(['10.90.0.0/29']);
+});
+
+it.each([
+  ['its directory', '*/pools'],
+  ['only its marker, and not a stale allocation', '*/pools/pods/marks/*'],
+])('a range that has lost %s stays closed until the loss is accepted', async (_, pattern) => {
+  const options = hostsIn(createHome(cleanup))('a');
+  const a = await foundAndStart(cleanup, options, 'pods=10.90.0.0/24,block=29,subnet=block');
+  must(await a.untilReady());
+  must(await allocate(options, 'web'));
+  for (const path of globSync(`${options.runDir}/${pattern}`)) rmSync(path, { recursive: true });
+  await untilWaiting(a, 'is closed because its allocation records were deleted');
+  expect(await allocate(options, 'early', 300)).toMatchObject({ ok: false });
+
+  must(await a.acceptLoss({ ignoreBlind: true }));
+  must(await a.untilReady());
+  must(await allocate(options, 'db'));
+  expect([rangesOf(a), a.status().alarms]).toEqual([['10.90.0.0/29'], []]);
 });
 
 it('a static area keeps a subnet for the host that names it, and a second host learns who has it', async () => {

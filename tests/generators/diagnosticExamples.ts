@@ -166,6 +166,11 @@ export const waitingExamples: Examples<WaitingArguments> = {
       { pool, free: 0, prefix: '10.32.7.0/24', member, obstacle: 'pending' },
     ],
     'range-unreachable': [{ pool, free: 0, prefix: '10.32.7.0/24', member }],
+    'range-closed': [
+      { pool, free: 0, prefix: '10.32.7.0/24', obstacle: 'late' },
+      { pool, free: 0, prefix: '10.32.7.0/24', obstacle: 'wiped' },
+      { pool, free: 0, prefix: '10.32.7.0/24', obstacle: 'doubt' },
+    ],
     'range-full': [
       { pool, free: 0, prefix: '10.32.7.0/24', isNamed: false, bridge: 'cni0' },
       { pool, free: 0, prefix: '10.32.7.0/24', isNamed: true },

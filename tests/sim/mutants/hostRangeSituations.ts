@@ -1,5 +1,9 @@
 // Situations among hosts that keep ranges. Each says what is wrong, or nothing.
-import type { Parcel } from '@hedgerow/core/testing';
+import type { Cluster, Parcel, SimNode } from '@hedgerow/core/testing';
+import {
+  ClaimsRunDir,
+  claimsRunDir,
+} from '../../../packages/node-agent/src/testing/claimsRunDir.ts';
 import { minute, nodeAt, type Simulator, startCluster, wait } from './helpers.ts';
 
 const pool = { name: 'default', prefix: '10.32.0.0/25', blockLength: 29, subnet: 'block' as const };
@@ -64,4 +68,75 @@ function namedRangeWithheld(sim: Simulator): string | undefined {
     .find((problem) => problem !== undefined);
 }
 
-export const hostRangeSituations = { namedRangeRefused, namedStaticRanges, namedRangeWithheld };
+/** Plays a fault on a host with one container. The host must then start another in the same range, and have no other. */
+function afterRangeFault(
+  sim: Simulator,
+  fault: (cluster: Cluster, host: SimNode) => void,
+): string | undefined {
+  const cluster = startCluster(sim, 1, 3, { pools: [pool], runDir: claimsRunDir });
+  const host = nodeAt(cluster, 1);
+  const ranges = (): string => [...(host.state?.blocks.keys() ?? [])].join();
+  const before = ranges();
+  host.containers.add();
+  wait(cluster, minute);
+  fault(cluster, host);
+  wait(cluster, minute);
+  const running = host.containers.running.length;
+  host.containers.add();
+  wait(cluster, minute);
+  if (cluster.violation !== undefined) return cluster.violation.message;
+  if (host.containers.running.length <= running) return `${host.name} starts no container`;
+  return ranges() === before ? undefined : `${host.name} had ${before}, and has ${ranges()}`;
+}
+
+/** After a restart, the run directory's reports that the range is open take five minutes. */
+function rangeCannotOpen(sim: Simulator): string | undefined {
+  return afterRangeFault(sim, (cluster, host) => {
+    const deliver = host.take.bind(host);
+    host.take = (input) => {
+      if (input.type === 'published') cluster.after(5 * minute, () => deliver(input));
+      else deliver(input);
+    };
+    host.crash('kill', false);
+    host.start();
+    wait(cluster, 10 * minute);
+  });
+}
+
+/** The run directory is deleted. The operator stops the container, and accepts the loss. */
+function rangeWiped(sim: Simulator): string | undefined {
+  return afterRangeFault(sim, (cluster, host) => {
+    const { run, containers } = host;
+    cluster.tried.add('wipeRun');
+    run.wipe();
+    containers.isWiped = true;
+    host.pollSoon(1_000);
+    wait(cluster, 2 * minute);
+    containers.del(0);
+    if (run instanceof ClaimsRunDir) run.acceptLoss();
+    host.pollSoon(1_000);
+  });
+}
+
+/** The machine id changes while the container runs, and the operator confirms the disk. */
+function rangeAfterNewMachineId(sim: Simulator): string | undefined {
+  return afterRangeFault(sim, (cluster, host) => {
+    cluster.tried.add('suspect');
+    host.crash('suspect', false);
+    host.disk.hasOtherMachine = true;
+    host.start();
+    wait(cluster, minute);
+    host.crash('advice', false);
+    host.start({ isAdopted: true });
+    wait(cluster, 2 * minute);
+  });
+}
+
+export const hostRangeSituations = {
+  namedRangeRefused,
+  namedStaticRanges,
+  namedRangeWithheld,
+  rangeCannotOpen,
+  rangeWiped,
+  rangeAfterNewMachineId,
+};

@@ -15,8 +15,8 @@ export const zones: readonly Mutant[] = [
     'zoneOpens',
     "a node opens blocks outside a pool's zones",
     'cluster/supply/watermarks.ts',
-    'if (isOutsideZone(state, pool.name) || namedRangesIn(',
-    'if (namedRangesIn(',
+    'if (isOutsideZone(state, pool.name) || namedRangesOf(',
+    'if (namedRangesOf(',
   ),
   mutant(
     'zoneRequests',

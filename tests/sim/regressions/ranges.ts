@@ -218,13 +218,33 @@ export const ranges: readonly Regression[] = [
   },
   {
     ...mutant(
-      'slowRestartOpensSecondRange',
-      'a host opens and keeps a second range if its first takes over 2 s to open again after a restart',
-      'cluster/blocks/open.ts',
-      'wasAbsent || keepsRanges(state, pool)',
-      'wasAbsent',
+      'lateRangeReplaced',
+      'a host opens and keeps another range whenever its last one is late',
+      'cluster/blocks/ranges.ts',
+      "['late', 'withdrawing', 'closed']",
+      "['withdrawing', 'closed']",
     ),
-    test: ['cluster/blocks/open.test.ts', 'so that the host opens no second one'],
+    situation: 'rangeCannotOpen',
+  },
+  {
+    ...mutant(
+      'wipedRangeReplaced',
+      'a host opens and keeps a second range after a wipe of its run directory',
+      'cluster/supply/watermarks.ts',
+      'return closedRangesOf(state, pool).length === 0;',
+      'return true;',
+    ),
+    situation: 'rangeWiped',
+  },
+  {
+    ...mutant(
+      'doubtedRangeDrains',
+      'a range that closed for a changed machine id stays closed until its last container stops',
+      'cluster/blocks/open.ts',
+      'mayReopen && !wasAbsent',
+      'false',
+    ),
+    situation: 'rangeAfterNewMachineId',
   },
   {
     ...mutant(

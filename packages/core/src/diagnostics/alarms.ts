@@ -238,7 +238,7 @@ export const alarmsIn = (say: Terms): Catalogue<AlarmArguments> => ({
     title: 'The run directory lost allocation records',
     severity: 'critical',
     impact:
-      'The affected blocks are closed, and the host neither requests nor grants space. Running containers keep their addresses; new ones get addresses until the reserve is used up.',
+      'The affected blocks are closed, and the host neither requests nor grants space. Running containers keep their addresses; new ones get addresses until the reserve is used up, but a closed range is not replaced.',
     steps: [
       'Stop all containers on this host, or drain it.',
       'Run `hedgerow run-dir accept-loss`, or reboot the machine.',

@@ -110,6 +110,11 @@ export interface WaitingArguments {
         readonly obstacle: 'in-use' | 'hold-down' | 'excluded' | 'pending';
       };
     'range-unreachable': ShortageArgs & Peer & { readonly prefix: string };
+    /** The host cannot use its range `prefix` now, and takes no other in its place. */
+    'range-closed': ShortageArgs & {
+      readonly prefix: string;
+      readonly obstacle: 'late' | 'wiped' | 'doubt';
+    };
     /** The range `prefix` is full. `bridge` has its gateway, and `isNamed` means that the host's configuration names it. */
     'range-full': ShortageArgs & {
       readonly prefix: string;
@@ -280,6 +285,15 @@ function namedRangeText(say: Terms, args: WaitingArguments['space']['named-range
     pending: `which ${member} has not made available yet. If this lasts, ${say.run('doctor')} on ${member}`,
   };
   return `the option "range" names ${prefix}, ${reasons[obstacle]}`;
+}
+
+function closedRangeText(say: Terms, args: WaitingArguments['space']['range-closed']): string {
+  const reasons = {
+    late: `has not opened in the run directory yet. If this lasts, ${say.run('doctor')}`,
+    wiped: 'is closed because its allocation records were deleted. Follow the alarm `wiped`',
+    doubt: `is closed because another machine may use it. ${say.Run('doctor')} for the recovery steps`,
+  };
+  return `${args.prefix}, the range of this host, ${reasons[args.obstacle]}`;
 }
 
 function fullRangeText({
@@ -513,6 +527,7 @@ export const waitingCatalogueIn = (say: Terms): Catalogue<WaitingArguments> => (
       'named-range': (args) => namedRangeText(say, args),
       'range-unreachable': ({ prefix, member }) =>
         `the option "range" names ${prefix}, which belongs to ${member}, and this host cannot reach it. Start ${member}. ${forgetIfOffAdvice(say)}`,
+      'range-closed': (args) => closedRangeText(say, args),
       'range-full': fullRangeText,
       'no-range': (args) =>
         `the pool has too few ranges: ${args.blocks === 1 ? 'its only one is' : `all ${args.blocks} are`} taken, and a host keeps its range even without containers. Remove a host, or ${addAddresses(say, args)}`,

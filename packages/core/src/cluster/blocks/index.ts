@@ -70,14 +70,17 @@ export { applyHoldDownWaivers, departedPins, holdsPinnedBlock, pinsOfOthers } fr
 export { noteRequestedInHoldDown, prefixesToProbeFirst } from './probeOrder.ts';
 export { clearWipedAlarm, quarantine } from './quarantine.ts';
 export {
+  closedRangesOf,
   isRangeInUse,
   isUnnamedRange,
   keepsRanges,
   missingRanges,
+  namedRangesOf,
   openRangesOf,
   ownRanges,
   takesRanges,
 } from './ranges.ts';
+export { reopenClosedRanges, reopenWithdrawnRange } from './reopenRanges.ts';
 export { isStaleAnswer } from './requests.ts';
 export { applyResolutions } from './resolutions.ts';
 export { seemsToHaveSpare, spareSpaceInView } from './spare.ts';

@@ -63,18 +63,6 @@ describe('a block that is being opened', () => {
     expect(does(node, markLateBlocks)).toEqual([`${prefix} late`]);
   });
 
-  it('is not marked as late during a slow restart if it is a range, so that the host opens no second one', () => {
-    const node = poor();
-    const turn = node.turn();
-    Object.assign(turn.state, { namedRanges: [] });
-    bringToPhase(turn, 'found', prefix);
-    openBlock(turn, storedProof, { ...pool, subnet: 'block' }, prefix, false);
-    node.clock.nowMs += 30_000;
-    expect(does(node, markLateBlocks)).toEqual([`${prefix} opening`]);
-    node.clock.nowMs += 30_000;
-    expect(does(node, markLateBlocks)).toEqual([`${prefix} late`]);
-  });
-
   it('is not marked as late during a slow check of the host', () => {
     const node = poor();
     open(node.turn());

@@ -19,8 +19,10 @@ import {
 import { isYielding } from '../writes/index.ts';
 import { checkDisputes } from './disputes.ts';
 import { closeForHandover, isEarmarked, reopenAfterHandover } from './handover.ts';
-import { keepsRanges } from './ranges.ts';
+import { keepsRanges, mustStayOpen } from './ranges.ts';
 import { sendBlockEffect } from './requests.ts';
+import { committedKeys } from './unowned.ts';
+import { usableEstate } from './usableEstate.ts';
 
 /**
  * A block that has not opened after this time no longer counts as free space. An earlier start may have been closing
@@ -30,8 +32,7 @@ export const openTimeoutMs = 2_000;
 
 /**
  * Replaces `openTimeoutMs` for a block that the run directory did not have. It normally waits only for the check of the
- * host's addresses, for which any other block would wait too. A host's range has this time too, because the host would
- * keep the block that it opened in its place.
+ * host's addresses, for which any other block would wait too.
  */
 const longOpenTimeoutMs = 60_000;
 
@@ -78,13 +79,23 @@ export function openBlock(
   prefix: Cidr,
   isNew: boolean,
 ): void {
-  beginOpeningBlock(turn, pool, prefix, isNew);
+  beginOpeningBlock(turn, pool, prefix, { isNew });
 }
 
-/** Opens an offline block that was withdrawn empty, and is still committed. */
+/** Opens a block that the stored register has, and that this start does not track. */
+export function openCommittedBlock(turn: Turn, pool: Pool, prefix: Cidr): void {
+  beginOpeningBlock(turn, pool, prefix, { isNew: false });
+}
+
+/** The `blockKey` of each committed block whose ownership is not in doubt. */
+export function undoubtedBlocks(turn: Turn): ReadonlySet<string> {
+  return committedKeys(usableEstate(turn, 'own'));
+}
+
+/** Opens a block that was withdrawn empty, and is still committed. */
 export function reopenWithdrawnBlock(turn: Turn, { pool: name, prefix }: Piece): void {
   const pool = turn.state.pools.get(name);
-  if (pool !== undefined) beginOpeningBlock(turn, pool, prefix, true);
+  if (pool !== undefined) beginOpeningBlock(turn, pool, prefix, { isNew: true });
 }
 
 /**
@@ -120,7 +131,13 @@ export function openOfflineBlockEarly(turn: Turn, { pool: name, prefix }: Piece)
   sendBlockEffect(turn, { type: 'publishBlock', pool: name, prefix, isNew: false });
 }
 
-function beginOpeningBlock(turn: Turn, pool: Pool, prefix: Cidr, isNew: boolean): void {
+/** `mayReopen`: if the block is a range that an earlier start closed, it opens with its allocations instead of draining. */
+function beginOpeningBlock(
+  turn: Turn,
+  pool: Pool,
+  prefix: Cidr,
+  { isNew, mayReopen = false }: { readonly isNew: boolean; readonly mayReopen?: boolean },
+): void {
   const { state, env } = turn;
   if (state.isInDoubt || isYielding(state, pool.name, prefix)) return;
   const key = blockKey(pool.name, prefix);
@@ -144,24 +161,29 @@ function beginOpeningBlock(turn: Turn, pool: Pool, prefix: Cidr, isNew: boolean)
     isAwaited: state.wanted.has(pool.name),
     usable: usableCount(bookPool(pool), prefixOf(prefix), unusablePrefixes(state, pool.name)),
     used: existing?.used ?? 0,
-    hasLongTimeout: wasAbsent || keepsRanges(state, pool),
+    hasLongTimeout: wasAbsent,
     isCounted: isNew || existing !== undefined,
     emptySinceMs: existing === undefined ? env.nowMs : existing.emptySinceMs,
   });
   // Send no second request to publish the block. The pending request may be answered with `withdrawn`, and this node
   // would then release a block that the second request reopens.
   if (existing?.phase === 'found' && existing.isPublishing === true) return;
-  sendBlockEffect(turn, { type: 'publishBlock', pool: pool.name, prefix, isNew });
+  if (mayReopen && !wasAbsent && mustStayOpen(state, piece))
+    sendBlockEffect(turn, { type: 'reopenBlock', ...piece });
+  else sendBlockEffect(turn, { type: 'publishBlock', ...piece, isNew });
 }
 
 /**
  * Opens every committed block after a start. It closes disputed blocks again at once, because the check for disputes
  * otherwise waits for a new record.
  */
-export function openAllBlocks(turn: Turn, durable: ProofOfPersist): void {
-  for (const pool of turn.state.pools.values()) {
-    for (const { prefix } of ofUse(estateOf(turn.state).holdings, pool.name, 'committed')) {
-      openBlock(turn, durable, pool, prefix, false);
+export function openAllBlocks(turn: Turn, _: ProofOfPersist): void {
+  const { state } = turn;
+  for (const pool of state.pools.values()) {
+    const undoubted = keepsRanges(state, pool) ? undoubtedBlocks(turn) : undefined;
+    for (const { prefix } of ofUse(estateOf(state).holdings, pool.name, 'committed')) {
+      const mayReopen = undoubted?.has(blockKey(pool.name, prefix)) === true;
+      beginOpeningBlock(turn, pool, prefix, { isNew: false, mayReopen });
     }
   }
   checkDisputes(turn);

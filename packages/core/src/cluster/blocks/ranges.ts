@@ -2,7 +2,8 @@
  * A host's ranges: its open blocks in pools with `subnet=block`. A bridge keeps a range's gateway after its last
  * container has stopped, so an empty range is still in use.
  *
- * Guarantee: only an operator ends a range. No timer, cordon or request of another member does.
+ * Guarantee: only an operator ends a range. No timer, cordon or request of another member does, and a range that is
+ * late, wiped or in doubt is still one.
  */
 import { prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
@@ -13,6 +14,7 @@ import { hasHostRanges } from '../../pool/pool.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { Piece } from '../contract/index.ts';
 import {
+  type BlockPhase,
   blockKey,
   estateOf,
   fencedPrefixes,
@@ -31,16 +33,28 @@ export function takesRanges(state: NodeState, pool: Pool): boolean {
   return state.offline?.chosen !== undefined || keepsRanges(state, pool);
 }
 
+/** Each step asks about every block, and a host may name hundreds. Pools and the list of names are immutable. */
+const namedRangesCache = new WeakMap<readonly Cidr[], WeakMap<Pool, ReadonlySet<Cidr>>>();
+const noRanges: ReadonlySet<Cidr> = new Set();
+
+/** The ranges of the pool that the host's configuration names. */
+export function namedRangesOf({ namedRanges }: NodeState, pool: Pool): ReadonlySet<Cidr> {
+  if (!namedRanges?.length) return noRanges;
+  return namedRangesCache
+    .getOrInsertComputed(namedRanges, () => new WeakMap())
+    .getOrInsertComputed(pool, () => new Set(namedRangesIn(pool, namedRanges)));
+}
+
 /** True if the host's configuration names ranges of the block's pool, and this block is not among them. */
 export function isUnnamedRange(state: NodeState, { pool: name, prefix }: Piece): boolean {
   const pool = state.pools.get(name);
-  const named = pool ? namedRangesIn(pool, state.namedRanges) : [];
-  return named.length > 0 && !named.includes(prefix);
+  const named = pool ? namedRangesOf(state, pool) : noRanges;
+  return named.size > 0 && !named.has(prefix);
 }
 
 /** The named ranges of the pool that are not in this host's run directory. */
 export function missingRanges(state: NodeState, pool: Pool): readonly Cidr[] {
-  return namedRangesIn(pool, state.namedRanges).filter(
+  return [...namedRangesOf(state, pool)].filter(
     (prefix) => !state.blocks.has(blockKey(pool.name, prefix)),
   );
 }
@@ -56,7 +70,7 @@ export function isKeptRange(state: NodeState, block: Piece): boolean {
   if (isUnnamedRange(state, block)) return false;
   if ((state.blocks.get(blockKey(pool.name, block.prefix))?.usable ?? 0) > 0) return true;
   // A named range stays while it is fenced, or the host would request it again at once.
-  const isNamed = state.namedRanges?.includes(block.prefix) === true;
+  const isNamed = namedRangesOf(state, pool).has(block.prefix);
   return isNamed && usableCount(bookPool(pool), prefixOf(block.prefix), []) > 0;
 }
 
@@ -66,6 +80,30 @@ export function openRangesOf(state: NodeState, { name }: Pool): readonly Cidr[] 
     .filter(({ pool, phase }) => pool === name && (phase === 'open' || phase === 'opening'))
     .filter((block) => isKeptRange(state, block))
     .map(({ prefix }) => prefix);
+}
+
+/** True for a range that the host opens again if it closes. */
+export function mustStayOpen(state: NodeState, block: Piece): boolean {
+  return !state.isLeaving && isKeptRange(state, block);
+}
+
+/** A wiped block has the phase `withdrawing`, and one in doubt `closed`. */
+const closedRangePhases: ReadonlySet<BlockPhase> = new Set(['late', 'withdrawing', 'closed']);
+
+/**
+ * The ranges of the pool that the register has, but containers cannot use now. While there is one, the host must
+ * neither open nor request another, because it would keep both.
+ */
+export function closedRangesOf(state: NodeState, pool: Pool): readonly Cidr[] {
+  if (!keepsRanges(state, pool) || state.isLeaving) return [];
+  return ofUse(estateOf(state).holdings, pool.name, 'committed')
+    .map(({ prefix }) => prefix)
+    .filter((prefix) => {
+      const block = state.blocks.get(blockKey(pool.name, prefix));
+      return (
+        block === undefined || (closedRangePhases.has(block.phase) && isKeptRange(state, block))
+      );
+    });
 }
 
 /**

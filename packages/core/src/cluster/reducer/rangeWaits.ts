@@ -3,13 +3,14 @@ import { prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
 import { type WaitingArguments, waiting } from '../../diagnostics/index.ts';
 import { containing } from '../../estate/index.ts';
-import { namedRangesIn } from '../../pool/namedRanges.ts';
 import type { Pool } from '../../pool/types.ts';
 import {
   capacityOf,
+  closedRangesOf,
   countFreeAddresses,
   keepsRanges,
   missingRanges,
+  namedRangesOf,
   openRangesOf,
 } from '../blocks/index.ts';
 import type { Env, Waiting } from '../contract/index.ts';
@@ -20,6 +21,7 @@ import { hasUsableAddress } from '../supply/index.ts';
 
 type View = Env['replica']['view'];
 type NamedRangeObstacle = WaitingArguments['space']['named-range']['obstacle'];
+type ClosedRangeObstacle = WaitingArguments['space']['range-closed']['obstacle'];
 
 /** The entry for the first named range that this host lacks, if any. */
 export function waitingForNamedRange(
@@ -48,10 +50,29 @@ function obstacleOf(state: NodeState, pool: Pool, prefix: Cidr, owner: string): 
   return cause === 'hold-down' ? cause : 'pending';
 }
 
+/** The entry for the first range that this host has, but cannot use now. */
+export function waitingForClosedRange(state: NodeState, pool: Pool): Waiting | undefined {
+  for (const prefix of closedRangesOf(state, pool)) {
+    const obstacle = whyClosed(state, pool, prefix);
+    if (obstacle === undefined) continue;
+    const free = countFreeAddresses(state, pool);
+    return waiting('space', 'range-closed', { pool: pool.name, free, prefix, obstacle });
+  }
+  return undefined;
+}
+
+/** Undefined for a range that is about to open. */
+function whyClosed(state: NodeState, pool: Pool, prefix: Cidr): ClosedRangeObstacle | undefined {
+  const phase = state.blocks.get(blockKey(pool.name, prefix))?.phase;
+  if (phase === 'closed' || state.isInDoubt) return 'doubt';
+  if (phase === 'late') return 'late';
+  return state.quarantined ? 'wiped' : undefined;
+}
+
 /** The entry for a full range that no other can relieve: a bridge has its IPv4 gateway, or the host names its ranges. */
 export function waitingInFullRange(state: NodeState, pool: Pool): Waiting | undefined {
   const free = countFreeAddresses(state, pool);
-  const isNamed = namedRangesIn(pool, state.namedRanges).length > 0;
+  const isNamed = namedRangesOf(state, pool).size > 0;
   const prefix = openRangesOf(state, pool).find((each) => {
     const key = blockKey(pool.name, each);
     const { used = 0, usable = 0 } = state.blocks.get(key) ?? {};

@@ -65,6 +65,7 @@ import {
 } from '../supply/index.ts';
 import {
   foundNoFreeRange,
+  waitingForClosedRange,
   waitingForFreeRange,
   waitingForNamedRange,
   waitingInFullRange,
@@ -291,6 +292,8 @@ function waitingForSpace(
   // found at startup.
   if (pool === undefined || state.isLeaving || !state.booted) return [];
   if (isOutsideZone(state, name)) return [];
+  const closedRangeWait = waitingForClosedRange(state, pool);
+  if (closedRangeWait) return [closedRangeWait];
   const free = countFreeAddresses(state, pool);
   const searches = [...state.searches.values()].filter((each) => each.pool === name);
   const latestSearch = searches.sort((a, b) => a.requestedAtMs - b.requestedAtMs).at(-1);

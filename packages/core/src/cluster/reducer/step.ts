@@ -17,6 +17,7 @@ import {
   commitHeldBlocks,
   isStaleAnswer,
   quarantine,
+  reopenClosedRanges,
 } from '../blocks/index.ts';
 import {
   advanceCensus,
@@ -266,6 +267,7 @@ function resumeExchange(turn: Turn): void {
 
 function runUpkeep(turn: Turn): void {
   announce(turn, !turn.state.booted && !hasOwnQuorum(turn.state));
+  reopenClosedRanges(turn);
   if (turn.state.booted) ensureSupply(turn);
   else updateSmallPools(turn);
   ensureNamedRanges(turn);

@@ -14,21 +14,23 @@
 import { prefixOf } from '../../address/index.ts';
 import { alarm } from '../../diagnostics/index.ts';
 import { reserveBlocks } from '../../estate/index.ts';
-import { namedRangesIn } from '../../pool/namedRanges.ts';
 import type { Pool } from '../../pool/types.ts';
 import {
   beginCooldown,
   capacityOf,
   closeBlock,
+  closedRangesOf,
   closeUnlistedBlocks,
   countFreeAddresses,
   isStaticBlock,
   keepsRanges,
+  namedRangesOf,
   quarantine,
   recordBlockOpened,
   recordBlockWiped,
   recordBlockWithdrawn,
   recordUsage,
+  reopenWithdrawnRange,
   usableEstate,
 } from '../blocks/index.ts';
 import type { Demand, Input, Piece } from '../contract/index.ts';
@@ -81,6 +83,15 @@ import { shedOutOfZoneSpace } from './zones.ts';
 const justOpenedWindowMs = 1_000;
 
 /**
+ * False if the node must not get a block of its own choice. `requests/namedRanges.ts` gets the ranges of a host that
+ * names them, and a host with a closed range waits for that one.
+ */
+function takesAnyBlock(state: NodeState, pool: Pool): boolean {
+  if (isOutsideZone(state, pool.name) || namedRangesOf(state, pool).size > 0) return false;
+  return closedRangesOf(state, pool).length === 0;
+}
+
+/**
  * Opens blocks and requests space as `planSupply` decides for one pool, unless the node cannot open a block or is
  * already opening one.
  */
@@ -90,8 +101,7 @@ function ensurePoolSupply(turn: Turn, pool: Pool): void {
   // Skip a pool whose zones have just changed. `applyPools` applies them later in this step, and then plans again.
   if (env.replica.pools.current.get(pool.name)?.zone?.join() !== pool.zone?.join()) return;
   updateReadyWithoutBlock(turn, pool);
-  // `requests/namedRanges.ts` gets the ranges of a host that names them.
-  if (isOutsideZone(state, pool.name) || namedRangesIn(pool, state.namedRanges).length > 0) {
+  if (!takesAnyBlock(state, pool)) {
     sliceOf(state, 'supply').wanted.delete(pool.name);
     return clearDonorAnswers(turn, pool.name);
   }
@@ -158,9 +168,9 @@ export function ensureSupply(turn: Turn): void {
 export function onBlockWanted(turn: Turn, input: Demand): void {
   const { state, env } = turn;
   const pool = state.pools.get(input.pool);
-  if (pool === undefined || isOutsideZone(state, pool.name)) return;
+  if (pool === undefined || !takesAnyBlock(state, pool)) return;
   const { excluded = [], count = 1 } = input;
-  if (capacityOf(pool).blocks === 0 || namedRangesIn(pool, state.namedRanges).length > 0) return;
+  if (capacityOf(pool).blocks === 0) return;
   const prefixes = excluded.map(prefixOf);
   recordWaitingAdds(turn, pool, prefixes, count);
   // The request may be stale. A host would keep a needless range, so it waits until its own have no address left.
@@ -243,12 +253,14 @@ export function withdrawIdleBlocks(turn: Turn): void {
   }
 }
 
-/** Handles a block's removal from the run directory. If this node owns the block, it returns to the reserve. */
+/** Handles a block's removal from the run directory. If this node owns the block, it returns to the reserve, unless it is a range. */
 export function onWithdrawnFromRunDir(
   turn: Turn,
   input: Extract<Input, { type: 'withdrawn' }>,
 ): void {
   const isOwnBlock = recordBlockWithdrawn(turn, input.pool, input.prefix);
+  if (isOwnBlock && reopenWithdrawnRange(turn, input))
+    return grantEarmarkedBlock(turn, input, false);
   // An address that is kept for a name needs no cooldown.
   const { cooldownMs = 0 } = isSticky(turn.state, input.pool, input.prefix) ? {} : input;
   if (isOwnBlock && cooldownMs > 0 && turn.state.drains) beginCooldown(turn, input, cooldownMs);

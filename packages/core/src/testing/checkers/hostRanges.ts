@@ -3,7 +3,12 @@ import { prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
 import { bookPool, usableCount } from '../../book/index.ts';
 import type { Piece } from '../../cluster/contract/index.ts';
-import { blockKey, type NodeState, unusablePrefixes } from '../../cluster/state/index.ts';
+import {
+  type BlockPhase,
+  blockKey,
+  type NodeState,
+  unusablePrefixes,
+} from '../../cluster/state/index.ts';
 import { isChangePending } from '../../cluster/writes/index.ts';
 import { namedRangesIn } from '../../pool/namedRanges.ts';
 import { hasHostRanges } from '../../pool/pool.ts';
@@ -39,6 +44,17 @@ function activeRanges(node: Machine, state: NodeState) {
   return [...state.blocks.values()].filter(
     (block) => (block.phase === 'open' || block.phase === 'opening') && mustKeepRange(node, block),
   );
+}
+
+/** A range of the pool that the host must keep, and that has one of these phases. */
+export function findRangeInPhase(
+  node: Machine,
+  pool: string,
+  ...phases: readonly BlockPhase[]
+): Piece | undefined {
+  return node.state?.blocks
+    .values()
+    .find((each) => each.pool === pool && phases.includes(each.phase) && mustKeepRange(node, each));
 }
 
 /** Checks that no host begins to withdraw a range. A wipe of the run directory is no withdrawal. */
@@ -110,6 +126,8 @@ function whyNeedless(
   if (isOutsideNamedRanges(node, name, prefix)) return `${opens}, which it does not name`;
   if (pending.some((each) => each.pool === name && each.prefix !== prefix))
     return `${opens} and another range at once`;
+  const closed = findRangeInPhase(node, name, 'late', 'withdrawing', 'closed');
+  if (closed) return `${opens} in place of its closed range ${closed.prefix}`;
   const ranges = activeRanges(node, state).filter(
     (each) => each.pool === name && each.prefix !== prefix,
   );

@@ -17,7 +17,7 @@ import {
   hasNoQuorum,
   recordExcuse,
 } from '../truth/index.ts';
-import { isOutsideNamedRanges, mustKeepRange } from './hostRanges.ts';
+import { findRangeInPhase, isOutsideNamedRanges, mustKeepRange } from './hostRanges.ts';
 import { isOutsideZone } from './outsideZone.ts';
 
 /** After the last fault, connections and registers get this long to recover. Milliseconds. */
@@ -102,6 +102,8 @@ function grantableBlocks(
   if (isOutsideZone(node, name) && recordExcuse(cluster, 'a pool outside the zone', 'L8'))
     return [];
   if (isOutsideNamedRanges(node, name)) return [];
+  const doubted = findRangeInPhase(node, name, 'closed');
+  if (doubted && excusesDoubleGrant(cluster, 'L8', doubted)) return [];
   if (hasNoGuardians(cluster, member) || state.fences.get(name) !== undefined) return [];
   if (pool.quota !== undefined || state.explicitTuning.quota !== undefined) return [];
   if (run.stock?.(name, excluded, cluster.nowMs).some(({ free }) => free > 0) !== false) return [];

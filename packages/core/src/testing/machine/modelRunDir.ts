@@ -79,7 +79,7 @@ export class ModelRunDir implements RunDir {
       this.events.push({ ...directory.wiped, request: requestNumber });
       return;
     }
-    if (directory.goal === 'withdraw' && goal !== 'withdraw') return;
+    if (directory.goal === 'withdraw' && (goal === 'publish' || goal === 'close')) return;
     // Keep the block open if a container has got an address in it since the agent saw it empty.
     const isOpened = directory.goal === 'publish' || directory.goal === 'reopen';
     if (goal === 'withdraw' && isOpened && directory.location === 'open' && directory.used > 0) {

@@ -48,7 +48,7 @@ export interface BlockKeeper {
    */
   discover(): Result<readonly BlockUsage[]>;
   publish(block: BlockRef): void;
-  /** Opens a closed block again, with its existing allocations. */
+  /** Opens a closed block again, with its existing allocations, even if its withdrawal has begun. */
   reopen(block: BlockRef): void;
   /**
    * Defers the opening of a block. The returned function opens the block, unless a later request for it has arrived, or
@@ -97,8 +97,12 @@ export function createBlockKeeper(
     discover,
     trackedBlocks: () => [...blocks.values()],
     lossAccepted(lost) {
+      // Set the goals first, because the reducer may answer the event at once with a request to reopen a block.
+      const accepted = lost.map((each) => withWithdrawGoal(requests.begin(each)));
+      for (const block of accepted) blocks.set(keyOf(block), block);
       emit({ type: 'lossAccepted' });
-      for (const each of lost) advance(keyOf(each), withWithdrawGoal(requests.begin(each)));
+      for (const block of accepted)
+        if (blocks.get(keyOf(block)) === block) advance(keyOf(block), block);
     },
     publish: (block) => setGoal('publish', requests.begin(block)),
     reopen: (block) => setGoal('reopen', requests.begin(block)),
@@ -112,7 +116,7 @@ export function createBlockKeeper(
 
 /** The goal of each block, and the steps towards it. */
 interface GoalTracker extends Pick<BlockKeeper, 'discover' | 'poll'> {
-  readonly blocks: ReadonlyMap<string, TrackedBlock>;
+  readonly blocks: Map<string, TrackedBlock>;
   setGoal(goal: BlockGoal, block: BlockRef): void;
   advance(key: string, block: TrackedBlock): void;
 }
@@ -128,9 +132,9 @@ function createGoalTracker(context: BlockContext, emit: (event: KeeperEvent) => 
   function setGoal(goal: BlockGoal, block: BlockRef): void {
     const key = keyOf(block);
     const tracked = blocks.get(key);
-    // Ignore the new goal if the block was wiped or is being withdrawn. For a wiped block, report the wipe again.
+    // A wiped block takes no new goal, and its wipe is reported again. Only `reopen` ends a withdrawal.
     if (tracked?.outcome.kind === 'wiped') return emitOutcome(emit, tracked, tracked.outcome);
-    if (tracked?.goal === 'withdraw' && goal !== 'withdraw') return;
+    if (tracked?.goal === 'withdraw' && (goal === 'publish' || goal === 'close')) return;
     advance(key, { ...block, goal, outcome: { kind: 'waiting', reason: '' } });
   }
   function advance(key: string, block: TrackedBlock): void {

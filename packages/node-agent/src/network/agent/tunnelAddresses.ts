@@ -60,7 +60,8 @@ function endingRanges({ state }: Dependencies['shell'], pool: Pool): readonly Ci
   const kept = openRangesOf(state, pool);
   if (kept.length === 0) return [];
   return [...state.blocks.values()]
-    .filter((block) => block.pool === pool.name && !kept.includes(block.prefix))
+    .filter((block) => block.pool === pool.name && block.phase !== 'late')
+    .filter(({ prefix }) => !kept.includes(prefix))
     .map(({ prefix }) => prefix);
 }
 
