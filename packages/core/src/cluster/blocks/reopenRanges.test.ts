@@ -3,8 +3,8 @@ import type { Pool } from '../../pool/types.ts';
 import type { Input } from '../contract/index.ts';
 import { waitingOf } from '../reducer/report.ts';
 import { step } from '../reducer/step.ts';
-import { pool as flatPool } from '../reducer/testEntries.ts';
-import { bootedNode, type TestNode } from '../reducer/testNode.ts';
+import { pool as flatPool, grantedHolding, grantRecord } from '../reducer/testEntries.ts';
+import { bootedNode, type TestNode, type TestNodeOptions } from '../reducer/testNode.ts';
 import { describeEffects } from '../reducer/testTexts.ts';
 import { closeBlock } from './close.ts';
 import { openAllBlocks, openTimeoutMs } from './open.ts';
@@ -18,9 +18,9 @@ const wanted = { type: 'wanted', pool: pool.name } as const;
 const wiped = { type: 'wiped', ...range, lost: 'block' } as const;
 const withdrawn = { type: 'withdrawn', ...range } as const;
 
-/** A founder with one open range, and the rest of the pool in reserve. */
-function host(): TestNode {
-  const node = bootedNode();
+/** By default a founder, with one open range, and the rest of the pool in reserve. */
+function host(options?: TestNodeOptions): TestNode {
+  const node = bootedNode(options);
   Object.assign(node.turn().state, { namedRanges: [], pools: new Map([[pool.name, pool]]) });
   return node;
 }
@@ -68,6 +68,15 @@ describe('a host takes no other range in place of one that is', () => {
     expect(actions(node, wanted)).toEqual([]);
     expect(obstacles(node)).toEqual(['doubt']);
   });
+});
+
+it('a host without reserve searches for no free range while its own is closed', () => {
+  const holding = { ...grantedHolding(grantRecord('10.0.1.0/26', 'b')), use: 'committed' as const };
+  const node = host({ member: 'b', past: { holdings: [holding] } });
+  node.connect('a');
+  closeBlock(node.turn(), 'doubt', pool.name, holding.prefix);
+  expect(node.apply(wanted).join()).not.toContain('request');
+  expect(node.turn().state.freeRangeSearches.size).toBe(0);
 });
 
 describe('a closed range opens again', () => {

@@ -7,7 +7,6 @@
 import { formatPrefix, type Prefix, prefixOf, splitInto } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
 import type { MemberId } from '../../crypto/types.ts';
-import { namedRangesIn } from '../../pool/namedRanges.ts';
 import type { Pool } from '../../pool/types.ts';
 import { quorumOf } from '../../register/index.ts';
 import {
@@ -29,14 +28,13 @@ import { knownGuardians } from '../recovery/index.ts';
 import {
   type FreeRangeSearch,
   type FreeRangeTarget,
-  isOutsideZone,
   mayOpenBlocks,
   type NodeState,
   sliceOf,
   type Turn,
   unusablePrefixes,
 } from '../state/index.ts';
-import { isOpeningBlock, pickUsableBlock } from '../supply/index.ts';
+import { isOpeningBlock, pickUsableBlock, takesAnyBlock } from '../supply/index.ts';
 import { otherGuardiansOf, ownerTimeoutMs, requestFromGuardians } from './guardians.ts';
 
 /** The pause between two requests to the guardians, each of which waits for its turn. Milliseconds. */
@@ -90,8 +88,7 @@ function rangeNeed(turn: Turn, pool: Pool): RangeNeed | undefined {
   const request = state.wanted.has(pool.name) ? state.waitingRequests.get(pool.name) : undefined;
   const isWaiting = request !== undefined && env.nowMs - request.atMs < requestLifetimeMs;
   if (!isWaiting && !lacksRange(state, pool)) return undefined;
-  if (state.isLeaving || isOutsideZone(state, pool.name)) return undefined;
-  if (namedRangesIn(pool, state.namedRanges).length > 0) return undefined;
+  if (state.isLeaving || !takesAnyBlock(state, pool)) return undefined;
   if (isOpeningBlock(state, pool.name) || whyNotAcceptingGrants(turn) !== undefined)
     return undefined;
   const excluded = [...(isWaiting ? request.excluded : []), ...unusablePrefixes(state, pool.name)];

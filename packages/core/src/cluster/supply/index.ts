@@ -56,6 +56,7 @@ export {
   onBlockWanted,
   onBlockWiped,
   onWithdrawnFromRunDir,
+  takesAnyBlock,
   withdrawIdleBlocks,
 } from './watermarks.ts';
 export { shedOutOfZoneSpace } from './zones.ts';

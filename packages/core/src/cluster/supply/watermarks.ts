@@ -86,7 +86,7 @@ const justOpenedWindowMs = 1_000;
  * False if the node must not get a block of its own choice. `requests/namedRanges.ts` gets the ranges of a host that
  * names them, and a host with a closed range waits for that one.
  */
-function takesAnyBlock(state: NodeState, pool: Pool): boolean {
+export function takesAnyBlock(state: NodeState, pool: Pool): boolean {
   if (isOutsideZone(state, pool.name) || namedRangesOf(state, pool).size > 0) return false;
   return closedRangesOf(state, pool).length === 0;
 }
