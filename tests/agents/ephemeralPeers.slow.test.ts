@@ -107,3 +107,15 @@ it('pools change without the votes of workers, but not without a lasting member'
   await until('the worker knows d', () => must(worker.peers()).length === 4);
   must(await worker.setPool('pods=10.244.0.0/16,quota=70'));
 });
+
+it('a worker that was killed before it announced itself is removed, with or without force', async () => {
+  const a = await found(pods);
+  const b = await add('b', a);
+  for (const [at, options] of [{}, { now: true }, { force: true }].entries()) {
+    const token = must(a.agent.createToken());
+    const { member } = must(await joinCluster({ stateDir: dirOf(`w${at}`), token, ...ephemeral }));
+    must(await a.remove(member, options));
+    must(await a.remove(member, options));
+    await until('b drops the worker', () => b.agent.members().length === 2);
+  }
+});

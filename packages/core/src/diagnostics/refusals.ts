@@ -302,7 +302,7 @@ export const removalRefusalsIn = (
   'no-heir': `too few members answer to remove ${member}. Start the others, or pass all lost ones to remove() with \`force\``,
   'not-operator': `this ${say.kind} has no authority key: make the call on the founder, or on a ${say.kind} that joined with the result of invite()`,
   frozen: `the record of the addresses of ${member} is frozen, because two conflicting versions were signed: call remove() with \`force\``,
-  'never-started': `${member} was admitted but has never started, so it owns nothing and needs no removal`,
+  'never-started': `${member} was admitted but has never started, so its removal needs the authority key: make the call on the founder, or on a ${say.kind} that joined with the result of invite()`,
   'no-guardians': `only the disk of ${member} records which addresses it owned: start it and ${say.run('leave')} on it, or, if that disk is lost, call remove() with \`force\``,
   'needs-force': `too few members answer: if ${member} is permanently off, call remove() with \`force\``,
   'not-signed': `the authority key of this ${say.kind} is no longer valid: make the call on another`,

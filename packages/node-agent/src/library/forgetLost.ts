@@ -66,7 +66,12 @@ export function createForgetter(
     const isRetry = orderedMembers.has(next.member);
     if (forcedMembers.length === 0) orderedMembers.add(next.member);
     const started = forget(running, next.member, forcedMembers, { ...options, isRetry });
-    return started.ok ? waitResult : started;
+    if (!started.ok) return started;
+    const { state, message = '' } = started.value;
+    // Only the authority key removes a member that never started, so a repetition would not help.
+    return step?.action === 'revoke' && state === 'refused'
+      ? refuse('not-allowed', message)
+      : waitResult;
   };
 }
 
@@ -104,7 +109,7 @@ function forget(
   member: string,
   forcedMembers: readonly string[],
   options: ForgetOptions,
-): Result<unknown> {
+): Result<ForgetReport> {
   if (forcedMembers.length === 0) return agent.forget(member, options);
   const key = loadAuthorityKey(authorityKeyPath(membership.stateDir));
   if (!key.ok) return refuse('not-allowed', 'A forced removal needs the authority key.');

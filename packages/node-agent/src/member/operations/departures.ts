@@ -50,10 +50,11 @@ import { answeringMembers } from '../status/waiting.ts';
 import { voteOf } from '../vote.ts';
 import { findMember } from './findMember.ts';
 import { type MethodContext, parseFlags } from './guard.ts';
+import { isRevokedUnstarted, removeIfUnstarted, unstartedRevoker } from './unstarted.ts';
 
 /** The parts that `forget` and `leave` use. */
 export type DepartureDeps = StatusSources &
-  Pick<Parts, 'blocks' | 'departures' | 'events' | 'features' | 'log'>;
+  Pick<Parts, 'blocks' | 'departures' | 'events' | 'features' | 'log' | 'options'>;
 
 const missingOrdersMessage =
   'forget: `unsafe` needs `orders`, because only an authority may force-forget a host. Nothing was changed. Sign an order for each lost host with `signGiveUp` of @hedgerow/core/entries.';
@@ -130,7 +131,8 @@ function forgetPreview(
     parts.tasks.contacts.unknownMembers(),
   );
   return {
-    ...(obstacle && { obstacle: withMemberNames(parts, obstacle) }),
+    ...(obstacle &&
+      !unstartedRevoker(parts, member) && { obstacle: withMemberNames(parts, obstacle) }),
     ...(forceObstacle && { forceObstacle: withMemberNames(parts, forceObstacle) }),
     ...(running && { obstacle: running, forceObstacle: running }),
     forceWith: forceWith.map((each) => commandLineName(env.replica.members, each)),
@@ -179,6 +181,15 @@ export function forget(
   const forcedMembers = unsafe?.orders.map((each) => each.member) ?? [];
   const obstacle = otherVersionObstacle(parts, [member, ...forcedMembers]);
   if (obstacle !== undefined) return refuse('refused', obstacle);
+  if (unsafe === undefined && removeIfUnstarted(parts, member)) {
+    onForgotten(parts, {
+      type: 'forgotten',
+      member,
+      outcome: 'done',
+      message: 'it never started, and is revoked',
+    });
+    return ok(forgetReport(parts, member));
+  }
   if (unsafe !== undefined) {
     const startResult = forceForget(parts, member, now, unsafe, releaseDurable);
     return startResult.ok ? ok(forgetReport(parts, member)) : startResult;
@@ -218,7 +229,7 @@ function forgetReport(parts: DepartureDeps, member: MemberId): ForgetReport {
   const message = forgetMessage(parts, finalEvent, waitingEntry);
   return {
     ...namedMember(env, member),
-    isGone: registers.isGone(member),
+    isGone: registers.isGone(member) || isRevokedUnstarted(parts, member),
     isConnected: shell.state.peers.get(member)?.connected === true,
     lastHeardMs: msSinceContact(parts, member),
     ...revokedContactFields(parts, member),

@@ -1,0 +1,44 @@
+/**
+ * Removes a member that was admitted, and never announced itself. It has no register that guardians could seal, so `forget`
+ * revokes it instead. That frees no space, so it duplicates no address even if the member runs out of this node's reach.
+ */
+import { planRemoval } from '@hedgerow/core/internal/cluster';
+import type { MemberId, Signer } from '@hedgerow/core/internal/crypto';
+import { signRevocation } from '@hedgerow/core/internal/entries';
+import { loadAuthorityKey, signerOf } from '../identity/keys/index.ts';
+import type { Parts } from '../runtime/parts.ts';
+import { authorityKeyPath } from '../store/index.ts';
+
+type Deps = Pick<Parts, 'env' | 'options' | 'shell' | 'state'>;
+
+/** True for a member that never started and is revoked. Nothing of it remains to be removed. */
+export function isRevokedUnstarted(parts: Deps, member: MemberId): boolean {
+  const { admissions, members, view } = parts.env.replica;
+  if (members.has(member) || !admissions.isRevoked(member)) return false;
+  return [...view.ownedBy(member)].length === 0 && plannedActions(parts, member).length === 0;
+}
+
+/** The authority with which this node removes the member. Undefined if the member has started, or this node lacks the key. */
+export function unstartedRevoker(parts: Deps, member: MemberId): Signer | undefined {
+  const { admissions, members } = parts.env.replica;
+  if (members.has(member) || parts.shell.state.peers.get(member)?.connected) return undefined;
+  if (!plannedActions(parts, member).includes('revoke')) return undefined;
+  const key = loadAuthorityKey(authorityKeyPath(parts.options.stateDir));
+  const isCurrent = key.ok && admissions.authorities.current.includes(key.value.member);
+  return isCurrent ? signerOf(key.value) : undefined;
+}
+
+/** Revokes the member if it never started. Returns true if it needs no further removal. */
+export function removeIfUnstarted(parts: Deps, member: MemberId): boolean {
+  const authority = unstartedRevoker(parts, member);
+  if (authority === undefined) return isRevokedUnstarted(parts, member);
+  const { network } = parts.state.store.identity;
+  const revocation = signRevocation(authority, { network, member, sequence: 1 });
+  parts.shell.dispatch({ type: 'membership', entries: [revocation] });
+  return true;
+}
+
+function plannedActions({ env, shell }: Deps, member: MemberId): readonly string[] {
+  const { steps } = planRemoval({ state: shell.state, env }, { lost: [member] });
+  return steps.filter(({ members }) => members.includes(member)).map(({ action }) => action);
+}
