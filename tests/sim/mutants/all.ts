@@ -7,6 +7,7 @@ import { coalescingMutants } from './coalescing.ts';
 import { copyMutants } from './copies.ts';
 import { drains } from './drains.ts';
 import { durable } from './durable.ts';
+import { ephemeral } from './ephemeral.ts';
 import { estates } from './estates.ts';
 import { fenceMutants } from './fencing.ts';
 import { floorMutants } from './floors.ts';
@@ -50,6 +51,7 @@ export const mutants: readonly Mutant[] = [
   ...registers,
   ...sharedWrites,
   ...guardians,
+  ...ephemeral,
   ...recoveryMutants,
   ...laterStartMutants,
   ...inheritanceMutants,

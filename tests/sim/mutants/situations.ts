@@ -19,6 +19,7 @@ import {
   successorDies,
 } from './draining.ts';
 import { offlineSituations } from './edgeSites.ts';
+import { ephemeralSituations } from './ephemeralMembers.ts';
 import { fixedAddresses } from './fixedAddresses.ts';
 import { cutFromHeir, cutFromOperator, heirForgottenNow } from './forgetting.ts';
 import { fragmentSituations } from './fragments.ts';
@@ -268,6 +269,7 @@ export const situations = {
   ...catchUpSituations,
   ...acrossCheckpoints,
   ...thirdHost,
+  ...ephemeralSituations,
   ...laterStartSituations,
 };
 

@@ -50,6 +50,7 @@ export {
   isCordoned,
   isDraining,
   isEphemeral,
+  minLastingMembers,
   redialMs,
   seemsAlive,
   turnedAway,

@@ -110,6 +110,11 @@ export class Admissions {
     return !this.#founders.has(member) && this.#marks.has(member);
   }
 
+  /** False if no member is ephemeral, or was. It saves other clusters a pass over their members. */
+  get hasEphemeral(): boolean {
+    return !this.#marks.isEmpty;
+  }
+
   /** True if this key signed an admission or a revocation, so other memberships may depend on its own. */
   hasAdmitted(member: MemberId): boolean {
     return this.#writers.has(member);

@@ -13,6 +13,8 @@ export class EphemeralMarks {
   readonly #isRoot: (key: MemberId) => boolean;
   /** Every admission, keyed by the admitted member. */
   readonly #admissions = new Map<MemberId, SignedAdmission[]>();
+  /** The members of which any admission has the mark. */
+  readonly #marked = new Set<MemberId>();
 
   /** `isRoot` is true for a founder, and for a present or past authority. */
   constructor(isRoot: (key: MemberId) => boolean) {
@@ -25,10 +27,17 @@ export class EphemeralMarks {
     const known = this.#admissions.get(member);
     if (known === undefined) this.#admissions.set(member, [admission]);
     else known.push(admission);
+    if (admission.body.ephemeral) this.#marked.add(member);
+  }
+
+  /** True if no admission has the mark. */
+  get isEmpty(): boolean {
+    return this.#marked.size === 0;
   }
 
   /** True if the member's first admissions, by writers that could ever admit, all have the mark. */
   has(member: MemberId): boolean {
+    if (!this.#marked.has(member)) return false;
     let firstMarked = Number.POSITIVE_INFINITY;
     let firstUnmarked = Number.POSITIVE_INFINITY;
     for (const { writer, body } of this.#admissions.get(member) ?? []) {

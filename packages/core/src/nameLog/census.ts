@@ -63,7 +63,8 @@ export function censusRows(
     isSuspensionDue(replica) ||
     (head.at.index === 0 && replica.view.isCreatorGone);
   const stayingVoters = electorate.voters.filter(
-    ({ member }) => !reachablePeer(replica, member)?.isLeaving,
+    ({ member }) =>
+      !reachablePeer(replica, member)?.isLeaving && !replica.view.nonVoters?.has(member),
   );
   const voters = (stayingVoters.length > 0 ? stayingVoters : electorate.voters).slice(0, maxVoters);
   const rows: Row[] = inheritedRows.filter(({ kind }) => kind !== 'voters' && kind !== 'authors');

@@ -119,6 +119,8 @@ export interface NameLogView {
   departure(member: MemberId): 'gone' | 'forced' | undefined;
   /** Returns the force-forgotten or revoked members that may have kept running beside this one. Default: none. */
   readonly lostWith?: (member: MemberId) => readonly MemberId[];
+  /** The members that should not vote, because they are ephemeral and enough others are not. Default: none. */
+  readonly nonVoters?: ReadonlySet<MemberId>;
   /** The pools with `durable=only`, by name. */
   readonly pools: ReadonlyMap<string, BookPool>;
   /** True if the first owner of a `durable=only` pool has departed. The table may have been lost with that member. */

@@ -6,6 +6,8 @@ import type { Voter } from './types.ts';
 
 /** A member that lacks at most this many entries may become a voter, however long ago they were decided. */
 const maxLagEntries = 16;
+/** The fewest voters that tolerate a failure. */
+const minTolerantVoters = 3;
 
 /** True if more than half of the voters pass the test. */
 export function isMajority(voters: readonly Voter[], test: (voter: Voter) => boolean): boolean {
@@ -47,6 +49,7 @@ export function nextVoters(replica: Replica, leader: Leader): readonly Voter[] |
     voters.filter((each) => each !== removed);
   const lostVoters = voters.filter((voter) => isLost(replica, voter));
   const leavingVoters = voters.filter(({ member }) => reachablePeer(replica, member)?.isLeaving);
+  const unwantedVoters = voters.filter(({ member }) => replica.view.nonVoters?.has(member));
   const timeoutMs = voters.length === maxVoters ? absenceTimeoutMs : peerTimeoutMs;
   const absentVoters = voters
     .filter(
@@ -59,7 +62,7 @@ export function nextVoters(replica: Replica, leader: Leader): readonly Voter[] |
   const candidateVoterLists: (readonly Voter[])[] = [];
   if (standby) {
     candidateVoterLists.push(
-      ...[...lostVoters, ...absentVoters, ...leavingVoters].map((voter) => [
+      ...[...lostVoters, ...absentVoters, ...leavingVoters, ...unwantedVoters].map((voter) => [
         ...votersWithout(voter),
         standby,
       ]),
@@ -72,6 +75,8 @@ export function nextVoters(replica: Replica, leader: Leader): readonly Voter[] |
   candidateVoterLists.push(...leavingVoters.map(votersWithout));
   // With one of three or two of five voters absent, a leave would end the majority, so the absent ones go first.
   if (leavingVoters.length > 0) candidateVoterLists.push(...absentVoters.map(votersWithout));
+  if (voters.length > minTolerantVoters)
+    candidateVoterLists.push(...unwantedVoters.map(votersWithout));
   // A table that release 0.3.0 stored can have a sixth voter.
   if (voters.length > maxVoters)
     candidateVoterLists.push(...voters.toReversed().map(votersWithout));
@@ -98,13 +103,13 @@ function lastContactMs({ self, peers, nowMs }: Replica, { member }: Voter): numb
   return member === self.member ? nowMs : (peers.get(member)?.lastContactMs ?? 0);
 }
 
-/** The members that do not vote, want to stay, and have a current copy of the table. */
+/** The members that do not vote but may, want to stay, and have a current copy of the table. */
 function spareVoters(replica: Replica): readonly Voter[] {
   const { table } = replica.storage;
   return replica.view.members.flatMap((member) => {
     if (table.voters.some((voter) => voter.member === member)) return [];
     const peer = reachablePeer(replica, member);
-    if (peer === undefined || peer.isLeaving) return [];
+    if (peer === undefined || peer.isLeaving || replica.view.nonVoters?.has(member)) return [];
     return isCaughtUp(replica, peer.at.index) ? [{ member, store: peer.store }] : [];
   });
 }

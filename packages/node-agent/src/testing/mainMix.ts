@@ -27,6 +27,7 @@ import {
 } from './drains/checkers.ts';
 import { drainActions, drainEvents } from './drains/events.ts';
 import { durableActions, durableNamesWorkload, removeDurableHolder } from './durable.ts';
+import { ephemeralActions, ephemeralBatch, hasEphemeralMembers } from './ephemeral.ts';
 import { forgetAfterEvent } from './forgetAfter.ts';
 import { drawsHostRanges, namedRangeActions, nameRange } from './hostRanges.ts';
 import { devicePool } from './nameLog/pool.ts';
@@ -83,6 +84,7 @@ const seedShareByScriptedFeature = {
 type Feature =
   | keyof typeof seedShareByFeature
   | keyof typeof seedShareByScriptedFeature
+  | 'ephemeralMembers'
   | 'zonedPools'
   | 'hostRanges'
   | 'ranges'
@@ -149,6 +151,7 @@ const faultEvents: readonly FaultEvent[] = [
   bootForgottenNode,
   returnDuringForget,
   slowHardware,
+  ephemeralBatch,
   ...drainEvents,
 ];
 
@@ -172,6 +175,7 @@ export function featuresOf(seed: number): readonly string[] {
     ...draw(seedShareByFeature, new Random(seed, 31)),
     ...draw(seedShareByScriptedFeature, new Random(seed, 61)),
   ];
+  if (hasEphemeralMembers(seed)) features.push('ephemeralMembers');
   if (hasRanges(seed)) {
     const reinstall = hasSmallReinstall(seed) ? ['smallReinstall'] : [];
     return [...features.filter(appliesToPeers), 'ranges', ...reinstall];
@@ -279,6 +283,7 @@ function scriptedActions(
     ...(has('slowHardware') ? slowHardwareActions(new Random(seed, 66)) : []),
     ...(has('drains') ? drainActions(new Random(seed, 71), lastsMs) : []),
     ...(has('requestedAddresses') ? requestActions(new Random(seed, 64), lastsMs) : []),
+    ...(has('ephemeralMembers') ? ephemeralActions(seed, lastsMs) : []),
   ];
 }
 

@@ -10,6 +10,7 @@ const smallReinstallShare = 0.3;
 const peerFeatures: ReadonlySet<string> = new Set([
   ...['yjsReplica', 'defaultTimers', 'defaultWatermarks', 'zones', 'partialMesh', 'twoFounders'],
   ...['dualStack', 'smallPool', 'earlyOperator', 'smallStart', 'pinnedBlocks', 'slowHardware'],
+  'ephemeralMembers',
 ]);
 
 /** True if the nodes of this seed are peers. */

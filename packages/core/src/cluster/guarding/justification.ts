@@ -22,6 +22,7 @@ import {
 import {
   isMemberDeleted,
   isUnreachableFor,
+  mayGuard,
   probeContact,
   silentMs,
   unreachableMs,
@@ -136,9 +137,9 @@ function isValidGuardianSubstitution(turn: Turn, set: GuardianSet, next: Guardia
 }
 
 /**
- * True if a current guardian of the register has departed, is not admitted, or was unreachable for the reclaim delay.
- * Only then may a guardian freely choose the next guardians. Otherwise a Byzantine guardian could move a healthy
- * register to dead members.
+ * True if a current guardian of the register has departed, is not admitted, may no longer guard, or was unreachable for
+ * the reclaim delay. Only then may a guardian freely choose the next guardians. Otherwise a Byzantine guardian could
+ * move a healthy register to dead members.
  */
 function isAnyGuardianLost(turn: Turn, { record }: AcceptorState<Estate, Change>): boolean {
   const { state, env } = turn;
@@ -147,6 +148,7 @@ function isAnyGuardianLost(turn: Turn, { record }: AcceptorState<Estate, Change>
     ({ member }) =>
       registers.isGone(member) ||
       !admissions.isAdmitted(member) ||
+      !mayGuard(turn, member, record.owner) ||
       (member !== state.member && unreachableMs(turn, member) >= state.tuning.reclaimMs),
   );
 }

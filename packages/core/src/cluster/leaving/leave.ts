@@ -9,8 +9,11 @@ import { countHeldAddresses } from '../fences/index.ts';
 import { publishProof } from '../guarding/index.ts';
 import {
   currentMembers,
+  isEphemeral,
   isOnlyOneMemberStaying,
   isReachable,
+  possibleGuardians,
+  preferLasting,
   seemsAlive,
 } from '../members/index.ts';
 import { isBusy } from '../proposing/index.ts';
@@ -73,7 +76,7 @@ export function advanceLeave(turn: Turn): void {
 function isAboutToGetGuardians(turn: Turn): boolean {
   const { state } = turn;
   const guardianCount = state.register.proposing?.proposer.set.members.length ?? 1;
-  const connected = currentMembers(turn).filter(
+  const connected = possibleGuardians(turn, currentMembers(turn)).filter(
     (member) => member === state.member || state.peers.get(member)?.connected,
   );
   return (
@@ -109,11 +112,8 @@ function grantReserve(turn: Turn): boolean {
 /** Returns the heirs that should receive space of this pool. */
 function recipientsOf(turn: Turn, pool: string, heirs: readonly MemberId[]): readonly MemberId[] {
   const { state } = turn;
-  return preferZone(
-    turn,
-    pool,
-    heirs.filter((heir) => mayReceiveSpace(state.fences.get(pool), heir)),
-  );
+  const permitted = heirs.filter((heir) => mayReceiveSpace(state.fences.get(pool), heir));
+  return preferLasting(turn, preferZone(turn, pool, permitted));
 }
 
 /** Returns the heirs in the pool's zones. If there are none, returns all, so that a zone's last member can leave. */
@@ -134,7 +134,8 @@ function preferZone(
 function dialIfAlive(turn: Turn, member: MemberId): boolean {
   const { state, env } = turn;
   if (isReachable(state, member) || env.replica.registers.isGone(member)) return false;
-  if (!isLargeCluster(state) || !seemsAlive(turn, member)) return false;
+  if (!isLargeCluster(state) || !seemsAlive(turn, member) || isEphemeral(turn, member))
+    return false;
   if (!state.pendingDials.has(member)) {
     send(turn, member, { type: 'syncHash', hash: env.replica.mark() });
   }

@@ -23,6 +23,7 @@ export function watchArrivals(turn: Turn): void {
     admittedCount: turn.env.replica.admissions.members().length,
     admittedAtMs: Number.NEGATIVE_INFINITY,
     expectedCount: 0,
+    expectedLastingCount: 0,
     newcomerCount: 0,
     progress: 0,
     untilMs: Number.NEGATIVE_INFINITY,
@@ -52,6 +53,9 @@ export function updateArrivals(turn: Turn): void {
     arrivals.untilMs = Math.min(latestMs, nowMs + count * pausePerNewcomerMs);
   arrivals.progress = progress;
   arrivals.expectedCount = expected.length;
+  arrivals.expectedLastingCount = expected.filter(
+    (each) => !replica.admissions.isEphemeral(each),
+  ).length;
   arrivals.newcomerCount = nowMs < arrivals.untilMs ? count : 0;
 }
 
@@ -65,6 +69,11 @@ function mayRun({ state, env }: Turn, member: MemberId): boolean {
 /** How many members this node expects to run soon, including itself. It is 0 unless some are arriving. */
 export function expectedMemberCount({ arrivals }: NodeState): number {
   return arrivals?.newcomerCount ? arrivals.expectedCount : 0;
+}
+
+/** How many of the expected members are not ephemeral. */
+export function expectedLastingCount({ arrivals }: NodeState): number {
+  return arrivals?.newcomerCount ? arrivals.expectedLastingCount : 0;
 }
 
 /** True while many members are arriving. */

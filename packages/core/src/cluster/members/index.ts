@@ -5,6 +5,7 @@
  */
 export { announce, onAnnounce, onMembership } from './announce.ts';
 export {
+  expectedLastingCount,
   expectedMemberCount,
   isInCrowd,
   stretchInCrowd,
@@ -23,7 +24,16 @@ export {
   reachesCordonedMember,
 } from './drained.ts';
 export { durableCountAnnounceAtMs } from './durable.ts';
-export { isEphemeral } from './ephemeral.ts';
+export {
+  hasEnoughLasting,
+  isEphemeral,
+  lastingAmong,
+  mayGuard,
+  minLastingMembers,
+  possibleGuardians,
+  preferLasting,
+  reliesOnLasting,
+} from './ephemeral.ts';
 export {
   connectedPeers,
   connectedSinceMs,
@@ -43,7 +53,6 @@ export {
   answerTimeoutMs,
   awaitsOperator,
   currentMembers,
-  hasJustReconnected,
   hasRecentlyTimedOut,
   hasRecentMessage,
   isLongSilent,
@@ -63,4 +72,5 @@ export {
   silentMs,
   unreachableMs,
 } from './reachability.ts';
+export { hasJustReconnected } from './reconnected.ts';
 export { hasSynchronized } from './synchronized.ts';

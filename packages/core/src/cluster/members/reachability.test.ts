@@ -3,13 +3,13 @@ import { announcements, grantRecord, sealProof } from '../reducer/testEntries.ts
 import { bootedNode, type TestNode } from '../reducer/testNode.ts';
 import {
   currentMembers,
-  hasJustReconnected,
   hasRecentMessage,
   isLongSilent,
   isOwnRegisterSealed,
   knownMembers,
   silentMs,
 } from './reachability.ts';
+import { hasJustReconnected } from './reconnected.ts';
 
 const tuning = { heartbeatMs: 1_000, reclaimMs: 10_000 };
 const collect = { type: 'collect', owner: 'nobody' } as const;

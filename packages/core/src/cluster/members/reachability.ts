@@ -131,27 +131,8 @@ export function msUntilPresumedStopped(turn: NodeWithClock, member: MemberId): n
 export const redialMs = 30_000;
 
 /**
- * True if most of this node's connections are very recent, so it cannot tell yet which members are unreachable.
- * Example: after a switch restarts, B reconnects at once and C some seconds later. In a large cluster only permanent
- * peers count, because on-demand connections are always recent.
- */
-export function hasJustReconnected({ state, env }: NodeWithClock): boolean {
-  const { stayConnectedTo, peers, tuning } = state;
-  const sinceMs = env.nowMs - Math.min(redialMs, tuning.heartbeatMs);
-  let connectedCount = 0;
-  let recentCount = 0;
-  for (const member of (stayConnectedTo ?? peers).keys()) {
-    const { connected = false, connectedAtMs = 0 } = peers.get(member) ?? {};
-    if (!connected) continue;
-    connectedCount += 1;
-    if (connectedAtMs > sinceMs) recentCount += 1;
-  }
-  return recentCount * 2 > connectedCount;
-}
-
-/**
  * True if a member has been silent for the reclaim delay, while at least half of this node's other expected peers are
- * connected. A node with fewer is more likely to be cut off itself.
+ * connected. A node with fewer is more likely to be cut off itself. Ephemeral peers do not count, because most may be dead.
  */
 export function isLongSilent(turn: Turn, member: MemberId): boolean {
   return silentMs(turn, member) >= turn.state.tuning.reclaimMs && reachesHalfOfPeers(turn, member);
@@ -170,11 +151,12 @@ function expectedPeers(turn: Turn, silent: MemberId): Iterable<MemberId> {
 }
 
 function reachesHalfOfPeers(turn: Turn, except: MemberId): boolean {
-  const { state } = turn;
+  const { state, env } = turn;
   let others = 0;
   let connectedCount = 0;
   for (const member of expectedPeers(turn, except)) {
     if (member === except || member === state.member || state.drains?.deleted.has(member)) continue;
+    if (env.replica.admissions.isEphemeral(member)) continue;
     others += 1;
     if (state.peers.get(member)?.connected === true) connectedCount += 1;
   }

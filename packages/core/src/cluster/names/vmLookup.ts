@@ -14,7 +14,7 @@ import {
 import type { MemberId } from '../../crypto/types.ts';
 import { shellSafeName } from '../../diagnostics/index.ts';
 import type { Message } from '../contract/index.ts';
-import { currentMembers, isReachable, seemsAlive } from '../members/index.ts';
+import { currentMembers, isReachable, possibleGuardians, seemsAlive } from '../members/index.ts';
 import {
   type NameState,
   type NodeState,
@@ -150,7 +150,7 @@ function peersToAsk(turn: Turn, names: NameState): readonly MemberId[] {
 }
 
 function hasMajority(turn: Turn, { sinceMs }: VmLookup): boolean {
-  const peers = stayConnectedPeers(turn);
+  const peers = possibleGuardians(turn, stayConnectedPeers(turn));
   // A cluster of two needs no majority, because each member must be able to start VMs while the other is off.
   if (currentMembers(turn).length === 2 && !isInStartupGrace(turn)) return true;
   const inContact = peers.filter(

@@ -4,7 +4,8 @@
  * 1. its guardians and the members that it guards, which exchange heartbeats;
  * 2. while it has blocks of forgotten members in hold-down, their guardians, one of which may still be in contact with
  *   the owner;
- * 3. a few random neighbours, so that gossip reaches every member.
+ * 3. a few random neighbours, so that gossip reaches every member;
+ * 4. all lasting members, if they are few and the others are ephemeral.
  *
  * With six guardians and three neighbours each, a node has about eighteen connections, whatever the size of the
  * cluster. A random graph of that degree stays connected when a third of its nodes die at once. Other members are
@@ -16,7 +17,13 @@
 import type { MemberId } from '../../crypto/types.ts';
 import { isGuardian } from '../../register/index.ts';
 import { currentAcceptor } from '../guarding/index.ts';
-import { activeMembers, unreachableMs } from '../members/index.ts';
+import {
+  activeMembers,
+  isEphemeral,
+  lastingAmong,
+  possibleGuardians,
+  unreachableMs,
+} from '../members/index.ts';
 import { estateOf, isLargeCluster, sliceOf, type Turn } from '../state/index.ts';
 
 /** A randomly chosen peer ("neighbour") is replaced if this node cannot reach it within this time. Milliseconds. */
@@ -52,7 +59,9 @@ export function updatePeers(turn: Turn): void {
     const living = activeMembers(turn);
     const isLarge = living.length > (wasLarge ? meshUpTo * meshShrinkRatio : meshUpTo);
     if (!isLarge) return stayConnectedToAll(turn);
-    slice.neighbours = pickNeighbours(turn, living, needed, retained);
+    // A lasting member draws no ephemeral neighbour: most may be dead, and the running ones connect to their guardians.
+    const candidates = isEphemeral(turn) ? living : possibleGuardians(turn, living);
+    slice.neighbours = pickNeighbours(turn, candidates, needed, retained);
   }
   const previousPeers = state.stayConnectedTo;
   const all = [...new Set([...needed, ...slice.neighbours])];
@@ -73,14 +82,14 @@ function stayConnectedToAll({ state, effects }: Turn): void {
 }
 
 /**
- * The required peers: this node's guardians, the members that it guards, and the guardians of members whose blocks it
- * has in hold-down.
+ * The required peers: this node's guardians, the members that it guards, the guardians of members whose blocks it has
+ * in hold-down, and the few lasting members.
  */
 function neededPeers(turn: Turn): ReadonlySet<MemberId> {
   const { state, env } = turn;
   const { registers } = env.replica;
   const guardians = state.register.proposing?.proposer.set.members ?? [];
-  const needed = new Set(guardians.map(({ member }) => member));
+  const needed = new Set([...guardians.map(({ member }) => member), ...fewLastingMembers(turn)]);
   for (const owner of state.keptEpochs.keys()) {
     const record = registers.isGone(owner) ? undefined : currentAcceptor(turn, owner)?.record;
     if (record !== undefined && isGuardian(record.set, state)) needed.add(owner);
@@ -95,6 +104,19 @@ function neededPeers(turn: Turn): ReadonlySet<MemberId> {
   }
   needed.delete(state.member);
   return new Set([...needed].filter((member) => !registers.isGone(member)));
+}
+
+/**
+ * The lasting members, if the cluster is large only because of its ephemeral ones. Otherwise one that misses a first dial
+ * would not be dialled again, and too few others might be left as guardians.
+ */
+function fewLastingMembers(turn: Turn): readonly MemberId[] {
+  if (!turn.env.replica.admissions.hasEphemeral) return [];
+  const living = activeMembers(turn);
+  const lasting = lastingAmong(turn, living);
+  return lasting.length < living.length && lasting.length <= turn.state.tuning.meshUpTo
+    ? lasting
+    : [];
 }
 
 /** True if a random neighbour may stay: it is a current member, was reachable recently, and is not `needed` anyway. */

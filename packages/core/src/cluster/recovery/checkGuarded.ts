@@ -20,6 +20,7 @@ import {
   isOwnRegisterSealed,
   isReachable,
   mayBeReachable,
+  mayGuard,
   silentMs,
   unreachableMs,
 } from '../members/index.ts';
@@ -109,7 +110,7 @@ function checkRegister(turn: Turn, owner: MemberId, estate: Estate): void {
     if (registers.isGone(to) && !state.endedRegisters.has(to)) startRecovery(turn, to, 'lookUp');
   }
   scheduleSubstitution(turn, owner);
-  if (!isOwnerLost) return;
+  if (!isOwnerLost) return scheduleEarlyReplacement(turn, owner);
   const delayMs = env.random() * state.tuning.heartbeatMs;
   const hasReserve = estate.holdings.some(({ use }) => use === 'reserve');
   for (const { to } of estate.outbox) lookUpSilentMember(turn, to);
@@ -168,6 +169,20 @@ function scheduleSubstitution(turn: Turn, owner: MemberId): void {
   const recovery = sliceOf(state, 'recovery').recoveries.get(owner);
   if (recovery?.nextAtMs !== undefined)
     recovery.nextAtMs = Math.min(recovery.nextAtMs, env.nowMs + delayMs);
+}
+
+/**
+ * Starts replacing the departed or ephemeral guardians of a silent owner, without waiting for the reclaim delay. Otherwise
+ * the register could lose its quorum when lasting members are replaced one after the other.
+ */
+function scheduleEarlyReplacement(turn: Turn, owner: MemberId): void {
+  const { state, env } = turn;
+  if (!env.replica.admissions.hasEphemeral) return;
+  const hasUnfitGuardian = activeGuardianSet(turn, owner)?.members.some(
+    ({ member }) => env.replica.registers.isGone(member) || !mayGuard(turn, member, owner),
+  );
+  if (hasUnfitGuardian && hasLostGuardian(turn, owner))
+    startRecovery(turn, owner, 'settle', { delayMs: env.random() * state.tuning.heartbeatMs });
 }
 
 function hasLostGuardian(turn: Turn, owner: MemberId): boolean {

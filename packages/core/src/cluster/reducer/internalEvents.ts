@@ -4,7 +4,7 @@ import { checkDisputes, closeContradictedBlocks, recountUsableAddresses } from '
 import { retryDeferredGrants } from '../exchange/index.ts';
 import { retryDeferredEnlist } from '../guarding/index.ts';
 import { reevaluateDrainOrder } from '../leaving/index.ts';
-import { updateArrivals } from '../members/index.ts';
+import { isEphemeral, updateArrivals } from '../members/index.ts';
 import { markPeersStale } from '../peering/index.ts';
 import {
   checkRecordsForRollback,
@@ -19,12 +19,12 @@ import { reclassifyPeers, sendHelloToAll } from './connections.ts';
 
 /**
  * True if the event may change which members this node stays connected to. In a large cluster a new member alone does
- * not; the choice is reviewed at every heartbeat anyway.
+ * not, unless this node is ephemeral; the choice is reviewed at every heartbeat anyway.
  */
-function affectsPeerChoice({ state }: Turn, event: InternalEvent): boolean {
-  const { stayConnectedTo, keptEpochs, member } = state;
+function affectsPeerChoice(turn: Turn, event: InternalEvent): boolean {
+  const { stayConnectedTo, keptEpochs, member } = turn.state;
   if (event.type === 'guardians') return true;
-  if (event.type === 'members') return stayConnectedTo === undefined;
+  if (event.type === 'members') return stayConnectedTo === undefined || isEphemeral(turn);
   if (event.type !== 'proof') return false;
   const { owner } = event;
   if (stayConnectedTo === undefined) return true;

@@ -17,12 +17,17 @@ import {
   connectedPeers,
   currentMembers,
   hasActiveDrainOrder,
+  hasEnoughLasting,
   hasJustReconnected,
   isCordoned,
   isDraining,
   isDrainingOrDeleted,
+  isEphemeral,
   isOwnRegisterSealed,
   isReachable,
+  lastingAmong,
+  mayGuard,
+  possibleGuardians,
   seemsAlive,
   silentMs,
   unreachableMs,
@@ -84,7 +89,8 @@ export function wantedGuardians(
       (isOwnerUnguarded && silentMs(turn, member) < connectTimeoutMs));
   const mayStay = hasLeavingRangeGuardian(turn, current) ? seemsAlive : isRecentlyReachable;
   const candidates: Candidate[] = [];
-  for (const member of isOwn ? sampleMembers(turn, alwaysSampledMembers) : activeMembers(turn)) {
+  const possible = possibleGuardians(turn, activeMembers(turn), owner);
+  for (const member of isOwn ? sampleMembers(turn, possible, alwaysSampledMembers) : possible) {
     // This node has left, and stays only until its registers have moved to other guardians: it is not a candidate.
     if (member === state.member && !isOwn && isOwnRegisterSealed(turn)) continue;
     if (isStandingDown(turn, member)) continue;
@@ -100,12 +106,9 @@ export function wantedGuardians(
   const candidatesWithCapacity = isOwnerUnguarded
     ? stayingCandidates
     : withoutOverloaded(turn, stayingCandidates, current);
+  const minCount = lost.length > 0 ? smallGuardianSetSize : minMembersForGuardians;
   const eligibleCandidates = isOwn
-    ? filterOwnCandidates(
-        turn,
-        candidatesWithCapacity,
-        lost.length > 0 ? smallGuardianSetSize : minMembersForGuardians,
-      )
+    ? filterOwnCandidates(turn, candidatesWithCapacity, minCount)
     : candidatesWithCapacity;
   if (hasActiveDrainOrder(state) && eligibleCandidates.length < minMembersForGuardians) {
     const drainingCandidates = candidates.filter(({ member }) => isDraining(state, member));
@@ -118,11 +121,26 @@ export function wantedGuardians(
   }
   // Prefer the current guardians, because the random choice differs from node to node and after every join.
   return chooseGuardians(
-    eligibleCandidates,
+    withoutEphemeralOwner(turn, owner, eligibleCandidates, isOwnerUnguarded),
     owner,
     seedForGuardianDraw(turn, owner),
     preferredGuardians,
   );
+}
+
+/**
+ * An ephemeral owner is among its own guardians only until it first reaches enough lasting ones. Once it has vanished, such
+ * a register could spare no further guardian.
+ */
+function withoutEphemeralOwner(
+  turn: Turn,
+  owner: MemberId,
+  candidates: readonly Candidate[],
+  isOwnerUnguarded: boolean,
+): readonly Candidate[] {
+  if (!isEphemeral(turn, owner) || !hasEnoughLasting(turn)) return candidates;
+  const others = candidates.filter(({ member }) => member !== owner);
+  return isOwnerUnguarded && others.length < minMembersForGuardians ? candidates : others;
 }
 
 function isRecentlyReachable(turn: Turn, member: MemberId): boolean {
@@ -209,11 +227,14 @@ export function areConnected(
 const sampleSize = 64;
 
 /**
- * The members to consider as guardians: all current ones or, if there are very many, the `preferred` ones and a random
+ * The members to consider as guardians: all `living` ones or, if there are very many, the `preferred` ones and a random
  * sample.
  */
-function sampleMembers(turn: Turn, preferred: readonly MemberId[]): Iterable<MemberId> {
-  const living = activeMembers(turn);
+function sampleMembers(
+  turn: Turn,
+  living: readonly MemberId[],
+  preferred: readonly MemberId[],
+): Iterable<MemberId> {
   if (living.length <= sampleSize) return living;
   const staying = living.filter((member) => !isDraining(turn.state, member));
   if (staying.length < minMembersForGuardians)
@@ -236,22 +257,32 @@ function sampleMembers(turn: Turn, preferred: readonly MemberId[]): Iterable<Mem
 /** A guardian of more registers than this is overloaded. It is four times the average of six. */
 const maxGuardedRegisters = 24;
 
+/** How many registers a guardian may have. The lasting members share those of the ephemeral ones, which raises the average. */
+function guardianCapacity(turn: Turn): number {
+  if (!hasEnoughLasting(turn)) return maxGuardedRegisters;
+  const members = currentMembers(turn);
+  return (maxGuardedRegisters * members.length) / lastingAmong(turn, members).length;
+}
+
 /** Randomly picks at most one overloaded guardian of this node to be replaced. During a drain, all may be overloaded. */
 export function pickOverloadedGuardian(turn: Turn): void {
   const { state, env } = turn;
   const set = state.register.proposing?.proposer.set.members ?? [];
   const overloaded = set.find((each) => {
     const registerCount = env.replica.registers.keptBy(each);
-    const isOverloaded = registerCount > maxGuardedRegisters && each.member !== state.member;
-    return isOverloaded && env.random() < (registerCount - maxGuardedRegisters) / registerCount;
+    if (registerCount <= maxGuardedRegisters || each.member === state.member) return false;
+    const excess = registerCount - guardianCapacity(turn);
+    return excess > 0 && env.random() < excess / registerCount;
   });
   sliceOf(state, 'register').register.relieved =
     isLargeCluster(state) && !hasActiveDrainOrder(state) ? overloaded?.member : undefined;
 }
 
 /** True if a guardian should get no more registers. Never in a small cluster, which may have no alternative. */
-function isAtCapacity({ state, env }: Turn, guardian: Guardian): boolean {
-  return isLargeCluster(state) && env.replica.registers.keptBy(guardian) >= maxGuardedRegisters;
+function isAtCapacity(turn: Turn, guardian: Guardian): boolean {
+  const registerCount = turn.env.replica.registers.keptBy(guardian);
+  if (!isLargeCluster(turn.state) || registerCount < maxGuardedRegisters) return false;
+  return registerCount >= guardianCapacity(turn);
 }
 
 /** The candidates that are current guardians or not overloaded. During a drain, all of them if too few would remain. */
@@ -327,7 +358,7 @@ function substituteCandidates(
     !isStandingDown(turn, member) &&
     !isDrainingOrDeleted(state, member) &&
     (isReachable(state, member) || isWorthDialling(turn, member));
-  const eligible = currentMembers(turn)
+  const eligible = possibleGuardians(turn, currentMembers(turn), owner)
     .filter(isEligible)
     .flatMap((member) => candidateOf(turn, member) ?? []);
   const underloaded = eligible.filter((each) => !isAtCapacity(turn, each));
@@ -340,8 +371,8 @@ function substituteCandidates(
 }
 
 /**
- * Chooses a new, possibly smaller set of guardians once a guardian has departed or was unreachable for the reclaim
- * delay, or for a drain. Returns undefined if there is no such reason, or if too few other members are connected.
+ * Chooses a new, possibly smaller set of guardians once a guardian has departed, was unreachable for the reclaim delay
+ * or may no longer guard, or for a drain. Returns undefined without such a reason, or if too few others are connected.
  */
 export function planGuardianReplacement(
   turn: Turn,
@@ -349,7 +380,8 @@ export function planGuardianReplacement(
   set: GuardianSet,
 ): readonly Guardian[] | undefined {
   const isLost = ({ member }: Guardian): boolean =>
-    member !== turn.state.member && isDepartedOrLongAbsent(turn, member);
+    !mayGuard(turn, member, owner) ||
+    (member !== turn.state.member && isDepartedOrLongAbsent(turn, member));
   const hasLostGuardian = set.members.some(isLost) || hasLeavingRangeGuardian(turn, set.members);
   if (!hasLostGuardian && !mayChangeGuardiansForDrain(turn, owner, set)) return undefined;
   const members = wantedGuardians(turn, owner, set.members);

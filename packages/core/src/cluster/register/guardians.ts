@@ -17,15 +17,22 @@ import { manyZones, sameSet } from '../../register/index.ts';
 import { isPublishingProof } from '../guarding/index.ts';
 import {
   connectedPeers,
+  expectedLastingCount,
   expectedMemberCount,
+  hasEnoughLasting,
   hasSynchronized,
   isDraining,
   isDrainingOrDeleted,
+  isEphemeral,
   isMemberDeleted,
   isOnlyOneMemberStaying,
   isReachable,
+  lastingAmong,
   markStandingDown,
+  mayGuard,
+  minLastingMembers,
   type NodeContext,
+  reliesOnLasting,
   stretchInCrowd,
 } from '../members/index.ts';
 import { isBusy, repeatRequest, shortenBackoff } from '../proposing/index.ts';
@@ -125,19 +132,37 @@ function mayGetMoreGuardiansSoon(
   next: readonly Guardian[],
 ): boolean {
   return (
-    next.length < guardianCountAmong(expectedMemberCount(turn.state)) &&
+    next.length < expectedGuardianCount(turn) &&
     current.members.every(
       ({ member }) => isReachable(turn.state, member) && !isStandingDown(turn, member),
     )
   );
 }
 
+/** How many guardians this node can have once the members that are arriving have started. */
+function expectedGuardianCount(node: NodeContext): number {
+  const { state } = node;
+  if (!hasEnoughLasting(node)) return guardianCountAmong(expectedMemberCount(state));
+  // To a joining node, a lasting member that is off looks like one that is arriving. An ephemeral node does not wait for it.
+  const limit = isEphemeral(node) ? minLastingMembers : Number.POSITIVE_INFINITY;
+  return guardianCountAmong(Math.min(expectedLastingCount(state), limit));
+}
+
+/** How many guardians the present members allow. */
+function possibleGuardianCount(node: NodeContext): number {
+  const members = [...node.env.replica.present.keys()];
+  return guardianCountAmong(
+    (hasEnoughLasting(node) ? lastingAmong(node, members) : members).length,
+  );
+}
+
 /** True while this node has fewer guardians than the members allow, and expects or enlists more. */
-export function awaitsMoreGuardians({ state, env }: NodeContext): boolean {
+export function awaitsMoreGuardians(node: NodeContext): boolean {
+  const { state, env } = node;
   const { epoch = 1, members } = env.replica.registers.latest(state.member) ?? {};
   const count = members?.length ?? 1;
-  if (count < guardianCountAmong(expectedMemberCount(state))) return true;
-  if (count >= guardianCountAmong(env.replica.present.size)) return false;
+  if (count < expectedGuardianCount(node)) return true;
+  if (count >= possibleGuardianCount(node)) return false;
   const { lookAtMs, proposing } = state.register;
   const { goal, set } = proposing?.proposer ?? {};
   return Number.isFinite(lookAtMs) || goal?.kind === 'move' || (set?.epoch ?? 1) > epoch;
@@ -214,10 +239,12 @@ function areGuardiansHealthy(turn: Turn, set: GuardianSet): boolean {
   const { relieved } = turn.state.register;
   const isHealthy = ({ member, store }: Guardian): boolean =>
     member !== relieved &&
+    mayGuard(turn, member, turn.state.member) &&
     members.get(member)?.store === store &&
     !isDepartedOrLongAbsent(turn, member) &&
     !isDrainingOrDeleted(turn.state, member);
   return (
+    !(reliesOnLasting(turn) && isUnguarded(turn.state.member, set.members)) &&
     set.members.length >= smallGuardianSetSize &&
     set.members.every(isHealthy) &&
     !hasNonVoter(turn, set)
@@ -271,9 +298,10 @@ function dialGuardiansOfPeers(turn: Turn): void {
  * Gives the drawn guardians more time while a crowd lasts. It is judged afresh, because a joining node takes all members
  * for newcomers while a long history arrives in parts.
  */
-function prolongDrawInCrowd({ state, env }: Turn): void {
+function prolongDrawInCrowd(turn: Turn): void {
+  const { state, env } = turn;
   const { register } = sliceOf(state, 'register');
-  if (register.drawn.length === 0 || env.nowMs < register.lookAtMs) return;
+  if (register.drawn.length === 0 || env.nowMs < register.lookAtMs || reliesOnLasting(turn)) return;
   if (env.nowMs < register.drawnAtMs + stretchInCrowd(state, connectTimeoutMs))
     register.lookAtMs = env.nowMs + connectTimeoutMs;
 }
@@ -282,12 +310,16 @@ function prolongDrawInCrowd({ state, env }: Turn): void {
  * The recently drawn guardians that are still being dialled, in a large cluster. In a mass join, a node learns of
  * hundreds of members before its guardians connect. If it drew again each time, no draw would ever complete.
  */
-function pendingGuardians({ state, env }: Turn): readonly Guardian[] | undefined {
+function pendingGuardians(turn: Turn): readonly Guardian[] | undefined {
+  const { state, env } = turn;
   const { drawn, lookAtMs } = state.register;
   const { registers } = env.replica;
   const isDrawExpired = drawn.length === 0 || env.nowMs >= lookAtMs || !isLargeCluster(state);
+  // A long history arrives in parts, so a joining node may have drawn before it knew the lasting members.
   const isUnfit = ({ member }: Guardian): boolean =>
-    registers.isGone(member) || isMemberDeleted(state, member);
+    registers.isGone(member) ||
+    isMemberDeleted(state, member) ||
+    !mayGuard(turn, member, state.member);
   return isDrawExpired || drawn.some(isUnfit) ? undefined : drawn;
 }
 

@@ -13,6 +13,7 @@ import {
   isReachable,
   type NodeContext,
   type NodeWithClock,
+  possibleGuardians,
   reachesCordonedMember,
   unreachableMs,
 } from '../members/index.ts';
@@ -51,7 +52,7 @@ export function needsGuardians({ state, env }: NodeContext): boolean {
  */
 export function guardiansWaitMs(node: NodeContext & NodeWithClock): number {
   if (!lacksGuardians(node)) return 0;
-  const members = activeMembers(node);
+  const members = possibleGuardians(node, activeMembers(node));
   const absent = members.filter((member) => !isReachable(node.state, member));
   const shortfall = minMembersForGuardians - (members.length - absent.length);
   if (shortfall <= 0) return Number.POSITIVE_INFINITY;
@@ -69,7 +70,7 @@ export function missingGuardians(node: NodeContext): readonly MemberId[] {
   const { state } = node;
   if (!state.booted || state.quarantined || state.isLeaving || !lacksGuardians(node)) return [];
   // In a large cluster, a member is missing only if it was dialled without success.
-  return activeMembers(node).filter(
+  return possibleGuardians(node, activeMembers(node)).filter(
     (member) =>
       !isReachable(state, member) && (!isLargeCluster(state) || state.pendingDials.has(member)),
   );

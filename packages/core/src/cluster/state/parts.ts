@@ -407,7 +407,9 @@ export interface Arrivals {
   admittedAtMs: number;
   /** The admitted members that run, or may start soon. */
   expectedCount: number;
-  /** Those of them whose first start is not complete, up to a limit. It is 0 from `untilMs` on. */
+  /** Those of them that are not ephemeral. */
+  expectedLastingCount: number;
+  /** The expected members whose first start is not complete, up to a limit. It is 0 from `untilMs` on. */
   newcomerCount: number;
   /** Grows whenever a member is admitted, starts or connects. */
   progress: number;

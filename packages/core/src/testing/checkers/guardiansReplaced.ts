@@ -1,4 +1,8 @@
-/** L6: dead guardians are replaced within a few heartbeats while a quorum remains, whether the register's owner runs or is dead too. */
+/**
+ * L6: dead guardians are replaced within a few heartbeats while a quorum remains, whether the register's owner runs or is dead too.
+ * So are ephemeral ones, once three lasting members work.
+ */
+import { isDraining, mayGuard, minLastingMembers } from '../../cluster/members/index.ts';
 import type { Checker, Machine, World } from '../contract/index.ts';
 import { hasNoQuorum, isFenced, isRemoved, isStopped } from '../truth/index.ts';
 
@@ -50,6 +54,7 @@ export function deadGuardiansReplaced(): Checker {
       }
       return undefined;
     },
+    settled: findEphemeralGuardian,
   };
 }
 
@@ -71,6 +76,7 @@ function replaceableGuardians(
   // and a clone and its original count once.
   const eligibleMembers = new Set(
     healthyNodes
+      .filter((node) => mayGuardInViewOf(node, node.member, member))
       .filter(({ disk }) => disk.acceptors.get(`${member} ${epoch + 1}`)?.abstains === undefined)
       .map((node) => node.member),
   );
@@ -81,6 +87,29 @@ function replaceableGuardians(
   )
     return [];
   return isFenced(cluster, member) ? [] : dead;
+}
+
+function mayGuardInViewOf({ state, replica }: Machine, member: string, owner: string): boolean {
+  if (state === undefined || replica === undefined) return true;
+  return mayGuard({ state, env: { replica } }, member, owner);
+}
+
+/** Names an ephemeral guardian of another member, although three lasting members work and could have replaced it. */
+function findEphemeralGuardian(cluster: World): string | undefined {
+  const healthyNodes = cluster.nodes.filter(isHealthy);
+  const isEphemeral = (member: string): boolean =>
+    healthyNodes.some(({ replica }) => replica?.admissions.isEphemeral(member));
+  const lasting = healthyNodes.filter(
+    ({ member, state }) => !isEphemeral(member) && state !== undefined && !isDraining(state),
+  );
+  if (new Set(lasting.map(({ member }) => member)).size < minLastingMembers) return undefined;
+  for (const { member: owner, name } of healthyNodes) {
+    if (hasNoQuorum(cluster, owner) || isFenced(cluster, owner)) continue;
+    const { members = [] } = cluster.registers.setsOf(owner).at(-1) ?? {};
+    const guardian = members.find(({ member }) => member !== owner && isEphemeral(member));
+    if (guardian) return `${guardian.member} is ephemeral and still a guardian of ${name}`;
+  }
+  return undefined;
 }
 
 function isHealthy({ state, isGone, isLeaving, replica, member }: Machine): boolean {

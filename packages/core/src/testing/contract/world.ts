@@ -155,9 +155,9 @@ export interface World<Node extends Machine = Machine> extends Incidents, News<M
   readonly healedAtMs: number | undefined;
   /**
    * Adds a member without starting it. Its estate is empty unless it is a founder. It is admitted by `sponsor`, or else by a signer
-   * that may admit members.
+   * that may admit members. With `isEphemeral`, its admission has that mark.
    */
-  addNode(sponsor?: Machine): Node;
+  addNode(sponsor?: Machine, isEphemeral?: boolean): Node;
   /** Adds a node with this disk to the cluster. From now on, the checkers count the space that it owns. */
   place(signer: Signer, disk: Disk): Node;
   /** The nodes that run as this member: more than one only if it was cloned. */

@@ -139,7 +139,9 @@ const minMembersForClone = 6;
  * different values. If so, records the machine in `cluster.wentBack`.
  */
 export function allowCopy(cluster: World, victim: Machine): boolean {
-  const living = new Set(cluster.nodes.filter(({ isGone }) => !isGone).map(({ member }) => member));
+  const mayGuard = ({ isGone, member }: Machine): boolean =>
+    !isGone && !cluster.nodes.some(({ replica }) => replica?.admissions.isEphemeral(member));
+  const living = new Set(cluster.nodes.filter(mayGuard).map(({ member }) => member));
   if (living.size < minMembersForClone) return false;
   const acceptors = [...victim.disk.acceptors.values()].filter((each) =>
     isEpochCurrent(cluster, each),

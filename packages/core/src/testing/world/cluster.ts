@@ -121,13 +121,18 @@ export class Cluster implements World<SimNode> {
     for (let index = 0; index < size; index += 1) this.addNode().start();
   }
 
-  addNode(sponsor?: Machine): SimNode {
+  addNode(sponsor?: Machine, isEphemeral: boolean = false): SimNode {
     const index = this.nodes.length;
     const signer = fakeSigner(memberIdAt(this.genesis.pools, index));
     const { estate, updates } = initialDiskState(signer.member, this.genesis, this.options);
     const ballot = { counter: 0, proposer: signer.member, bootNonce: '' };
     const store = `store-${index}`;
-    this.replicas.admissions.admit(index, sponsor, (member) => this.mayBeRetired(member));
+    this.replicas.admissions.admit(
+      index,
+      sponsor,
+      (member) => this.mayBeRetired(member),
+      isEphemeral,
+    );
     const initialUpdates = this.replicas.birth(signer, store);
     const disk = new SimDisk({ ballot, estate }, store, [...updates, ...initialUpdates]);
     return this.place(signer, disk);

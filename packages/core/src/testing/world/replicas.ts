@@ -76,11 +76,19 @@ class SimAdmissions {
     index: number,
     sponsor?: Machine,
     isOut: (member: MemberId) => boolean = () => false,
+    isEphemeral = false,
   ): void {
     const member = memberIdAt(this.pools, index);
     if (this.admissions.isAdmitted(member)) return;
-    if (index % 3 === 0 && sponsor === undefined) this.sign(authorityName, member, 'sponsor');
-    else this.sign(sponsor?.member ?? this.defaultSponsor(index, isOut), member, 'member');
+    if (index % 3 === 0 && sponsor === undefined)
+      this.sign(authorityName, member, 'sponsor', isEphemeral);
+    else
+      this.sign(
+        sponsor?.member ?? this.defaultSponsor(index, isOut),
+        member,
+        'member',
+        isEphemeral,
+      );
     const proof = sponsor?.replica?.admissions.proofOf(sponsor.member);
     // The sponsor may have been promoted during the run.
     for (const entry of proof ?? []) this.admissions.add(entry);
@@ -112,10 +120,11 @@ class SimAdmissions {
       : memberIdAt(this.pools, 0);
   }
 
-  private sign(writer: MemberId, member: MemberId, role: Role): void {
+  private sign(writer: MemberId, member: MemberId, role: Role, isEphemeral: boolean): void {
     const { network, nonce: salt } = this;
     const signer: Signer = fakeSigner(writer);
-    this.admissions.add(signAdmission(signer, { network, member, sequence: 1, role, salt }));
+    const body = { network, member, sequence: 1, role, salt };
+    this.admissions.add(signAdmission(signer, isEphemeral ? { ...body, ephemeral: true } : body));
   }
 }
 

@@ -187,8 +187,13 @@ export function updateTransportPeers({
   // The others do not know that they could dial a member that has just started or joined.
   const dialsFirst =
     blocks.isAwaited === true && !isLargeCluster(shell.state) && transport.connected().length < 2;
+  // A lasting member leaves the redialling to an ephemeral one, which is probably dead.
+  const dialsBack = (member: MemberId): boolean =>
+    admissions.isEphemeral(member) && !admissions.isEphemeral(state.key.member);
   transport.setPeers(
-    others.filter((each) => !isDeparted(each)).map(({ member, dial }) => ({ member, dial })),
+    others
+      .filter((each) => !isDeparted(each))
+      .map(({ member, dial }) => ({ member, dial, dialsBack: dialsBack(member) })),
     new Set([...others.filter(isDeparted).map(({ member }) => member), ...departedMembers]),
     dialsFirst,
   );

@@ -276,7 +276,8 @@ export class Libp2pTransport implements Transport {
   ): void {
     const members = peers.map(({ member, dial }) => [member, addressesOf(member, dial)] as const);
     this.#admission.permanentPeers = new Set(peers.map(({ member }) => member));
-    this.#redialer.setMembers(new Map(members), departed, dialsFirst);
+    const diallingBack = peers.filter(({ dialsBack }) => dialsBack).map(({ member }) => member);
+    this.#redialer.setMembers(new Map(members), departed, dialsFirst, new Set(diallingBack));
   }
 
   setContacts(addresses: readonly string[], missing: readonly MemberId[]): void {

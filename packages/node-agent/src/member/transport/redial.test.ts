@@ -63,6 +63,25 @@ describe('the redialer', () => {
     redialer.stop();
   });
 
+  it('dials a member that dials back only once after each disconnect, unless it reaches no member', async () => {
+    const { attempts, connected, redialer } = world(() => 'refused');
+    const members = new Map(['member-b', 'member-w'].map((member) => [member, [place]]));
+    connected.add('member-b');
+    redialer.setMembers(members, new Set(), false, new Set(['member-w']));
+    redialer.start();
+    await vi.advanceTimersByTimeAsync(10 * minute);
+    expect(attempts.length).toBe(1);
+    redialer.connected('member-w');
+    redialer.disconnected('member-w');
+    await vi.advanceTimersByTimeAsync(10 * minute);
+    expect(attempts.length).toBe(2);
+    members.delete('member-b');
+    redialer.setMembers(members, new Set(), false, new Set(['member-w']));
+    await vi.advanceTimersByTimeAsync(minute);
+    expect(attempts.length).toBeGreaterThan(4);
+    redialer.stop();
+  });
+
   it('retries only rarely after a failure that needs an operator, such as a wrong key', async () => {
     const { attempts, redialer } = world(() => 'wrong-key');
     redialer.addBootstrap(place, undefined);

@@ -148,6 +148,7 @@ export class Redialer {
   /** Members that this node dials only because it has a message for them. */
   readonly #onDemand = new OnDemandTargets();
   #departed: ReadonlySet<MemberId> = new Set();
+  #diallingBack: ReadonlySet<MemberId> = new Set();
   readonly #dialLimiter = new UnverifiedDialLimiter();
   #timer: NodeJS.Timeout | undefined;
   #running = false;
@@ -180,13 +181,16 @@ export class Redialer {
   /**
    * Replaces the members to stay connected to, and their addresses. Members in `departed` have departed permanently, and
    * are not dialled at bootstrap addresses either. With `dialsFirst`, new members are dialled at once, whatever their ids.
+   * Those in `diallingBack` are not dialled again after a failure, unless this node reaches no member.
    */
   setMembers(
     members: ReadonlyMap<MemberId, readonly string[]>,
     departed: ReadonlySet<MemberId> = new Set(),
     dialsFirst = false,
+    diallingBack: ReadonlySet<MemberId> = new Set(),
   ): void {
     this.#departed = departed;
+    this.#diallingBack = diallingBack;
     const newTargets = new Map<MemberId, DialTarget>();
     for (const [member, addresses] of members) {
       if (member === this.#options.self || addresses.length === 0) continue;
@@ -307,9 +311,18 @@ export class Redialer {
     return [
       ...this.#usefulContacts(),
       ...known,
-      ...this.#members.values(),
+      ...this.#memberTargets(),
       ...this.#onDemand.targets(),
     ];
+  }
+
+  /** Returns the members to dial. A node that reaches no member dials all, because the others may not know its address. */
+  #memberTargets(): readonly DialTarget[] {
+    const all = [...this.#members.values()];
+    if (this.#diallingBack.size === 0 || !this.#hasPeer()) return all;
+    return all.filter(
+      ({ member = '', failures }) => failures === 0 || !this.#diallingBack.has(member),
+    );
   }
 
   /**
@@ -321,7 +334,7 @@ export class Redialer {
       (target) => !this.#isConnected(target) && !this.#departed.has(target.member ?? ''),
     );
     if (unconnected.length === 0 || !this.#hasPeer()) return unconnected;
-    const allConnected = [...this.#members.values()].every((target) => this.#isConnected(target));
+    const allConnected = this.#memberTargets().every((target) => this.#isConnected(target));
     return unconnected.filter(
       ({ isKnownToExist, member }) =>
         !isKnownToExist && (!allConnected || this.#missing.has(member)),

@@ -74,6 +74,8 @@ export type JoinAnswer =
 export interface PeerAddresses {
   readonly member: MemberId;
   readonly dial: readonly string[];
+  /** If true, one failed dial ends the attempts until the member has connected again. It must dial this node itself. */
+  readonly dialsBack?: boolean;
 }
 
 /** The state of one address or member that is dialled until it is connected, for `status`. */
