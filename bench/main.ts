@@ -66,6 +66,10 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
   durable: { file: 'durable.ts', what: '1,000 and 10,000 durable allocations: two minutes' },
   ipam: { file: 'ipam.ts', what: '50,000 names on three replicas, beside etcd: two minutes' },
   ranges: { file: 'ranges.ts', what: 'three peers fill a /16 with /24s, beside etcd: a minute' },
+  workers: {
+    file: 'workers.ts',
+    what: '1,000 ephemeral workers join, die and are removed: half an hour',
+  },
   waits: { file: 'waits.ts', what: 'what the program of a peer waits for, beside etcd: a minute' },
   log: {
     file: 'nameLog.ts',
@@ -155,6 +159,7 @@ Options of replacements: --count 320, --entries 256
 Options of checkpoints: --nodes 100, --days 120, --entries 1024
 Options of ipam: --names 50000
 Options of ranges: --crowd 30 (adds that many peers that start at once)
+Options of workers: --count 1000, --checkpoint-every SECONDS (instead of 6 hours)
 Options of waits: --runs 9
 Options of log: --idle 120
 Options of unattended: --days 7, --seed 1
