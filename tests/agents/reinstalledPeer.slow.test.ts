@@ -123,4 +123,5 @@ it('a host inherits ranges that it could not request, from an heir that has remo
   must(await a.remove(lost.id));
   const host = await add('empty', a, { replaces: lost.id, ranges });
   expect(own(host).sort()).toEqual(ranges);
+  expect(await host.allocate('new')).toMatchObject(refused('unverified'));
 });

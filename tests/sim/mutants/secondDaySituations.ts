@@ -138,7 +138,7 @@ function reinstalledInFullPool(sim: Simulator, seed = 7): string | undefined {
  * hold-down, until an operator frees it.
  */
 function reinstalledInPair(sim: Simulator): string | undefined {
-  const options = { ranges: true, pools: [pool], tuning: { ...tuning, forgetRestMs: minute } };
+  const options = { ranges: true, pools: [pool], tuning: { ...tuning, forgetRestMs: 5 * minute } };
   const cluster = startCluster(sim, 7, 2, options);
   const [other, lost] = [nodeAt(cluster, 0), nodeAt(cluster, 1)];
   wait(cluster, 5_000);

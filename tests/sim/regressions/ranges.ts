@@ -254,7 +254,10 @@ export const ranges: readonly Regression[] = [
       'mayHaveNames ? ranges',
       'false ? ranges',
     ),
-    test: ['../../../tests/agents/reinstalledPeer.slow.test.ts', 'chooses no address until'],
+    test: [
+      '../../../tests/agents/reinstalledPeer.slow.test.ts',
+      'inherits ranges that it could not request',
+    ],
   },
   mutantNamed('forcedReplacementFrees'),
   {

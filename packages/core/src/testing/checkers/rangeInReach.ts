@@ -85,7 +85,8 @@ function hasFreeRange(
   excluded: readonly Cidr[],
 ): boolean {
   const { cluster, member } = owner;
-  const mayWrite = owner.isUp ? isHealthy(owner) : hasGuardiansUp(owner);
+  const isGuarded = cluster.registers.setsOf(member).length > 0;
+  const mayWrite = owner.isUp ? isHealthy(owner) : isGuarded && hasGuardiansUp(owner);
   if (!mayWrite || givesWhatIsThere(cluster, member, requester.member)) return false;
   const withheld = [owner, requester].flatMap(({ state }) =>
     state ? unusablePrefixes(state, pool.name) : [],
