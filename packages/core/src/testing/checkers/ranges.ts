@@ -5,6 +5,7 @@ import { isRetired } from '../../replica/checkpoints.ts';
 import type { Checker, Limit, Machine, World } from '../contract/index.ts';
 import { hasNoGuardians, hasNoQuorum, isRemoved, recordExcuse } from '../truth/index.ts';
 import { ForgetNowCommands } from './forgetNowCommands.ts';
+import { isUnconfirmedSoleSurvivor } from './served.ts';
 
 /** The ranges that are in use on a machine, including those that an outdated disk has shown to its program. */
 function rangesInUse({ program, isDead }: Machine): readonly Cidr[] {
@@ -189,6 +190,7 @@ function isWorkingPeer(cluster: World, node: Machine): boolean {
   if (node.isLeaving || isRetired(replica, member) || isRemoved(cluster, member)) return false;
   if (state.quarantined && recordExcuse(cluster, 'a quarantined node', 'L18')) return false;
   if (cluster.liars.has(member) && recordExcuse(cluster, 'a Byzantine member', 'L18')) return false;
+  if (isUnconfirmedSoleSurvivor(cluster, state, 'L18')) return false;
   return !hasNoQuorum(cluster, member) && !hasNoGuardians(cluster, member);
 }
 

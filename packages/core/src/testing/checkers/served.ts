@@ -37,7 +37,7 @@ export function spaceRequestsServed(): Checker {
           if (availableReserveText === undefined || hasNoQuorum(cluster, node.member)) continue;
           if (hasNoGuardians(cluster, node.member) || hasReachedQuota(cluster, state, pool))
             continue;
-          if (isUnconfirmedSoleSurvivor(cluster, state)) continue;
+          if (isUnconfirmedSoleSurvivor(cluster, state, 'L2')) continue;
           return `${node.name} still waits for a block of ${pool}, and ${availableReserveText}`;
         }
       }
@@ -50,10 +50,14 @@ export function spaceRequestsServed(): Checker {
  * True for a starting node without guardians whose other members are all off. It waits for an operator, which the check
  * of the recovery steps (L5) covers.
  */
-function isUnconfirmedSoleSurvivor(cluster: World, state: NodeState): boolean {
+export function isUnconfirmedSoleSurvivor(
+  cluster: World,
+  state: NodeState,
+  invariant: string,
+): boolean {
   if (!awaitsConfirmation(state)) return false;
   if (cluster.nodes.some(({ member, isUp }) => isUp && member !== state.member)) return false;
-  cluster.excuse('L2', 'a starting node that no member can confirm');
+  cluster.excuse(invariant, 'a starting node that no member can confirm');
   return true;
 }
 
