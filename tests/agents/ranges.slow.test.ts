@@ -114,7 +114,7 @@ it("a stopped peer's ranges go to another peer only after remove() with `now`", 
   expect(c.agent.leave()).toMatchObject(refused('ranges'));
   await stop(c, a);
   expect(await b.leave()).toMatchObject(refused('cannot-remove'));
-  expect(await a.requestRange({ waitMs: 1_000 })).toMatchObject(refused('not-ready'));
+  expect(await a.requestRange(patiently)).toMatchObject(refused('no-space'));
 
   must(await b.remove('c'));
   await until('a knows of the removal', () => must(a.agent.aboutForget(c.id)).isGone);

@@ -38,11 +38,16 @@ export function opensOnRequestOnly(turn: Turn, pool: Pool): boolean {
   return turn.state.offline?.chosen !== undefined && keepsNoSpare(turn, pool);
 }
 
+/** The first three members that take ranges wait too, or a request by name would bring a block besides their share. */
+function asksOneDonor(turn: Turn, pool: Pool): boolean {
+  return takesRanges(turn.state, pool) || isEphemeral(turn);
+}
+
 /** Notes that this node has asked a donor for space, or for one block. A repeat does not prolong the wait. */
 export function expectGrant(turn: Turn, pool: Pool, donor: MemberId, block?: Cidr): void {
   const { expectedGrants } = sliceOf(turn.state, 'exchange');
   const expected = expectedGrants.get(pool.name);
-  if (!keepsNoSpare(turn, pool) || (expected?.donor === donor && expected.block === block)) return;
+  if (!asksOneDonor(turn, pool) || (expected?.donor === donor && expected.block === block)) return;
   expectedGrants.set(pool.name, { donor, block, sinceMs: turn.env.nowMs });
 }
 
@@ -58,7 +63,7 @@ export function noteGrantRefused(
   if (expected?.donor === from && expected.block === block) expectedGrants.delete(pool);
 }
 
-/** The request that a donor may still grant, if this node keeps no spare. It drops one whose donor is absent or too slow. */
+/** The request that a donor may still grant. It drops one whose donor is absent or too slow. */
 export function pendingRequest(
   turn: Turn,
   pool: string,
@@ -75,9 +80,9 @@ export function pendingRequest(
   return undefined;
 }
 
-/** True while this node must ask no other donor, because it keeps no spare and a grant may be on its way. */
+/** True while this node must ask no other donor, because a grant may be on its way. */
 export function awaitsGrant(turn: Turn, pool: Pool): boolean {
-  if (!keepsNoSpare(turn, pool)) return false;
+  if (!asksOneDonor(turn, pool)) return false;
   return (
     pendingRequest(turn, pool.name) !== undefined ||
     isChangePending(turn.state, 'accept', ({ record }) => record.body.pool === pool.name)
