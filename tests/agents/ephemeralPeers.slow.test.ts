@@ -1,12 +1,14 @@
 // Peers of `openRanges` that join with `ephemeral`: the first use, the mark for life, and pools without their votes.
-import { existsSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { joinCluster, must, type Ranges } from '@hedgerow/node-agent';
 import { afterEach, expect, it, vi } from 'vitest';
 import type { Parts } from '../../packages/node-agent/src/member/runtime/parts.ts';
+import { freePort } from '../support/freePort.ts';
 import { own, pods, refused, stop, useRangePeers, withInternals } from '../support/rangePeers.ts';
 import { until } from '../support/until.ts';
+import { readBlocks } from '../tidy/fencedBlocks.ts';
 
 const { add, dirOf, found, open, tryOpen } = useRangePeers();
 const ephemeral = { ephemeral: true };
@@ -41,7 +43,7 @@ it('ten workers join at once through two sponsors, beside a member that starts l
   expect(marked(a)).toEqual(names);
 });
 
-it('only a valid token raises the level, and a refusal uses neither', async () => {
+it('only a valid token raises the level, and a refusal does not use it', async () => {
   const [a, { node }] = await withInternals(() => found(pods));
   const { env, transport } = node as Parts;
   const b = await add('b', a);
@@ -87,13 +89,12 @@ it('the mark lasts for life, and a replacement chooses anew', async () => {
 it('pools change without the votes of workers, but not without a lasting member', async () => {
   const a = await found(pods);
   const [v, w] = [await add('v', a, ephemeral), await add('w', a, ephemeral)];
-  const others = [await add('b', a), await add('c', a)];
+  const [b, c] = [await add('b', a), await add('c', a)];
   const dead = await add('x', a, ephemeral);
-  const [b, c] = others as [Ranges, Ranges];
   for (const each of [v, w, dead]) await stop(each, a);
   must(await a.setPool('pods=10.244.0.0/16,quota=50'));
 
-  const [worker] = [await open('v'), await open('w'), await open('x')] as [Ranges, ...Ranges[]];
+  const [worker] = await Promise.all([open('v'), open('w'), open('x')]);
   must(await worker.setPool('pods=10.244.0.0/16,quota=60'));
   for (const each of [c, b, a]) {
     await until('the peer has left', async () => must(await each.leave()) ?? true);
@@ -106,6 +107,54 @@ it('pools change without the votes of workers, but not without a lasting member'
   await add('d', worker);
   await until('the worker knows d', () => must(worker.peers()).length === 4);
   must(await worker.setPool('pods=10.244.0.0/16,quota=70'));
+});
+
+it('a listed peer refuses the option, and an unlisted one joins with it', async () => {
+  const [entry, unlisted] = [`127.0.0.1:${await freePort()}`, `127.0.0.1:${await freePort()}`];
+  const list = { pools: [pods], replicas: [entry], secret: 's'.repeat(32) };
+  const asListed = { ...list, listen: [entry] };
+  expect(await tryOpen('a', { ...asListed, ...ephemeral })).toMatchObject(
+    refusedWith('bad-option', `lists this peer as ${entry}`),
+  );
+  const a = await open('a', asListed);
+  const asWorker = { ...list, listen: [unlisted], ...ephemeral };
+  await (await open('w', asWorker)).close();
+  expect(marked(a)).toEqual(['w']);
+  expect(await tryOpen('w', { ...asWorker, replicas: [entry, unlisted] })).toMatchObject(
+    refusedWith('bad-option', `lists this peer as ${unlisted}`),
+  );
+  await open('w', asWorker);
+});
+
+it("one warning counts the dead workers, until the guide's controller has removed them", async () => {
+  const a = await found(pods);
+  await add('b', a);
+  await add('c', a);
+  const names = ['dead1', 'dead2', 'rebooting', 'alive'];
+  const workers = await Promise.all(names.map((name) => add(name, a, ephemeral)));
+  const token = must(a.agent.createToken());
+  must(await joinCluster({ stateDir: dirOf('never'), token, ...ephemeral }));
+  for (const worker of workers.slice(0, 3)) await stop(worker, a);
+  const warnings = () => a.agent.status().notices?.filter(({ code }) => code === 'ephemeral');
+  expect(warnings()).toMatchObject([
+    { args: { count: 4 }, remedy: expect.stringContaining('remove(') },
+  ]);
+
+  const block = readBlocks('docs/how-to/library.md').find(({ lines }) =>
+    lines.join().includes('removeLostWorkers'),
+  );
+  writeFileSync(dirOf('controller.mjs'), block?.lines.join('\n') ?? '');
+  const { removeLostWorkers } = await import(dirOf('controller.mjs'));
+  const remaining = () =>
+    a.agent.members().flatMap(({ name, ephemeral, isGone }) => (ephemeral && !isGone ? name : []));
+  await until('the controller has removed the lost workers', async () => {
+    await removeLostWorkers(a, async () => ['rebooting', 'alive']);
+    return remaining().length === 2;
+  });
+  expect(remaining().sort()).toEqual(['alive', 'rebooting']);
+  await until('their ranges are free', () => must(a.pools())[0]?.used === 5);
+  await open('rebooting');
+  await until('the warning has ended', () => warnings()?.length === 0);
 });
 
 it('a worker that was killed before it announced itself is removed, with or without force', async () => {

@@ -107,6 +107,38 @@ describe.skipIf(requires({ release: lastRelease }))('peers beside the last relea
     await expectWorking(hosts);
   });
 
+  it('admit an ephemeral peer only after the upgrade, which then is final', async () => {
+    const hosts = await mixedCluster();
+    const [alder, birch, cedar] = hosts;
+    const [worker, late] = [await Host.create('worker'), await Host.create('late')];
+    const tooOld = (text: string) => ({
+      error: { cause: 'too-old', message: expect.stringContaining(text) },
+    });
+    must(await alder.open(old));
+    const oneUse = must(alder.peer.agent.createToken({ uses: 1 }));
+    const joinWith = (join: string) => worker.open(current, { join, ephemeral: true });
+    expect(await joinWith(oneUse)).toMatchObject(tooOld('Upgrade the host at 127.0.0.1'));
+    must(await alder.open(current));
+    expect(await joinWith(oneUse)).toMatchObject(tooOld('Upgrade cedar,'));
+    expect(birch.peer.agent.members()).toHaveLength(3);
+    for (const library of [old, current]) for (const host of hosts) must(await host.open(library));
+
+    must(await joinWith(oneUse));
+    await expectWorking([...hosts, worker]);
+    expect(await late.open(old, { join: must(await alder.peer.invite()) })).toMatchObject(
+      tooOld('too old for the cluster'),
+    );
+    for (const host of [worker, cedar])
+      expect(await host.open(old)).toMatchObject({ error: { cause: 'storage-newer' } });
+  });
+
+  it('admit a lasting peer of this build', async () => {
+    const [alder, birch] = [await Host.create('alder'), await Host.create('birch')];
+    must(await alder.open(old, { create: true, pools: [smallPool] }));
+    must(await birch.open(current, { join: must(await alder.peer.invite()), ephemeral: false }));
+    await expectWorking([alder, birch]);
+  });
+
   it.each([
     {
       feature: 'a value',

@@ -72,6 +72,12 @@ export const warningExamples: Examples<OverlapArguments & WarningArguments> = {
   'names-unverified': { awaited: [{}], refused: [{}] },
   'ranges-unknown': { replaced: [{ member: 'ID', name: 'birch' }] },
   'state-removed': { database: [{ path: '/var/lib/hedgerow/hedgerow.db' }] },
+  ephemeral: {
+    unreachable: [
+      { count: 5, members: ['w1', 'w2', 'w3'] },
+      { count: 1, members: ['w1'] },
+    ],
+  },
   'forget-paused': { 'cut-off': [{}], storage: [{ detail }] },
   'no-operator': { 'none-left': [promotion, { ...promotion, sponsors: [] }] },
   'one-operator': { only: [{ ...promotion, operator: 'alder' }] },

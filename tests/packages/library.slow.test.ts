@@ -30,8 +30,14 @@ function examplesOf(page: string): readonly string[] {
   return Array.from(blocks, ([, block = '']) => block);
 }
 
-const [rangesExample = '', moreRanges = '', _vitestExample, example = '', ...laterExamples] =
-  examplesOf('docs/how-to/library.md');
+const [
+  rangesExample = '',
+  moreRanges = '',
+  _controller,
+  _vitestExample,
+  example = '',
+  ...laterExamples
+] = examplesOf('docs/how-to/library.md');
 const [unitTest = ''] = examplesOf('docs/reference/library.md');
 
 it("the README's three peers get a range each, and have the same ranges when the program runs again", async () => {

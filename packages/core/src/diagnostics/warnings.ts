@@ -85,6 +85,8 @@ export interface WarningArguments {
     };
   };
   'forget-paused': { 'cut-off': NoArguments; storage: { readonly detail: string } };
+  /** `members` has the first few names. */
+  ephemeral: { unreachable: { readonly count: number; readonly members: readonly string[] } };
   'no-operator': { 'none-left': OperatorPromotionArgs };
   'one-operator': { only: OperatorPromotionArgs & { readonly operator: string } };
   'dns-incomplete': {
@@ -119,6 +121,7 @@ const confirmRestoreAdvice =
 /** The codes that concern the cluster's membership. All others concern one host. */
 export const membershipCodes: ReadonlySet<string> = new Set<keyof WarningArguments>([
   'forget-paused',
+  'ephemeral',
   'no-operator',
   'one-operator',
   'few-keys',
@@ -453,6 +456,20 @@ export const warningsIn = (say: Terms): Catalogue<WarningArguments, Wording> => 
         remedy: 'If they are permanently off, run "hedgerow forget"',
       }),
       storage: ({ detail }) => ({ message: `\`forgetAfterMs\` is paused. ${detail}` }),
+    },
+  },
+  ephemeral: {
+    title: 'Ephemeral hosts are unreachable',
+    severity: 'warning',
+    impact: 'They keep their address space, and checkpoints and key rotation wait for them.',
+    steps: applyRemedySteps,
+    risk: risks.forget,
+    runbook: 'docs/reference/membership.md#ephemeral-members',
+    messages: {
+      unreachable: ({ count, members }) => ({
+        message: `${count === 1 ? '1 ephemeral host is' : `${count} ephemeral hosts are`} unreachable (${members.join(', ')}${count > members.length ? ', ...' : ''}), which holds up checkpoints and key rotation`,
+        remedy: `${say.Run('forget NAME')} for each whose machine is gone`,
+      }),
     },
   },
   'no-operator': {

@@ -90,7 +90,7 @@ export async function openParts(
   if (!node.ok) return node;
   const { env, audience } = node.value;
   const isEphemeral = env.replica.admissions.isEphemeral(state.key.member);
-  const markCheck = checkEphemeralOption(options.ephemeral, isEphemeral, audience.terms.kind);
+  const markCheck = checkEphemeralOption(options.ephemeral, isEphemeral, audience.terms);
   if (!markCheck.ok) return markCheck;
   const parts = await assembleParts(node.value, setup.polls, memberTasks);
   if (!parts.ok) return parts;

@@ -196,11 +196,7 @@ async function printAlreadyMember(
   if (!token.ok && token.error.code === 'usage') return token;
   const clusterMismatch = await reconnectIfSameCluster(context, network, token);
   if (clusterMismatch !== undefined) return clusterMismatch;
-  const markCheck = checkEphemeralOption(
-    context.config.ephemeral,
-    existing.ephemeral ?? false,
-    'host',
-  );
+  const markCheck = checkEphemeralOption(context.config.ephemeral, existing.ephemeral ?? false);
   if (!markCheck.ok) return markCheck;
   return printResult(
     context,
@@ -321,7 +317,7 @@ function printStillMember(
   context: CommandContext,
   { member, network, ephemeral }: StoredMember,
 ): Result<unknown> {
-  const markCheck = checkEphemeralOption(context.config.ephemeral, ephemeral ?? false, 'host');
+  const markCheck = checkEphemeralOption(context.config.ephemeral, ephemeral ?? false);
   if (!markCheck.ok) return markCheck;
   return printResult(
     context,

@@ -9,7 +9,7 @@ import {
   poolsWithoutAddress,
   servesContainers,
 } from '../../member/wording/conditions.ts';
-import { noticesOf } from '../../member/wording/notices.ts';
+import { absentEphemeralMembers, noticesOf } from '../../member/wording/notices.ts';
 import { enableAgentCommand } from '../../runtimes/doctor/services.ts';
 import { plural, roundedDurationText } from '../../support/text.ts';
 import { checkConnections } from './connections.ts';
@@ -193,16 +193,20 @@ export function checkPeers(facts: Facts): readonly Finding[] {
 /** Reports members that are not connected. A connection in either direction is enough. */
 function checkUnconnectedPeers({ agent, dialAttempts }: Facts): readonly Finding[] {
   const others = agent.nodes?.filter(({ state }) => state !== 'here') ?? [];
+  const ephemeral = agent.status && absentEphemeralMembers(agent.status);
   if (agent.status === undefined && dialAttempts.length === 0) {
     return [skippedFinding('the addresses of other hosts are known only while the agent runs')];
   }
   if (dialAttempts.length === 0) {
-    const silent = others.filter(({ state }) => state === 'silent');
+    const silent = others.filter(
+      ({ state, member }) => state === 'silent' && !ephemeral?.has(member),
+    );
     const detail = 'it announces no address';
     if (silent.length > 0)
       return silent.map(({ name, member }) =>
         agentFault('peer', 'unreachable', { target: name || member, detail }),
       );
+    if (ephemeral?.size) return [okFinding('all lasting hosts are connected')];
     return [
       okFinding(others.length === 0 ? 'no other host is known' : 'all other hosts are connected'),
     ];

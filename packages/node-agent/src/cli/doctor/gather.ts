@@ -14,10 +14,9 @@ import {
   runDirProblem,
 } from '../../containers/doctor/gather.ts';
 import { libraryOpenerOf } from '../../containers/rundir/libraryMarker.ts';
-import type { NodeReport } from '../../contract/status.ts';
 import { gatherDnsFacts } from '../../dns/doctor/gather.ts';
 import { lookUpAtGateway, lookUpOnHost } from '../../dns/doctor/lookup.ts';
-import { noticesOf } from '../../member/wording/notices.ts';
+import { absentEphemeralMembers, noticesOf } from '../../member/wording/notices.ts';
 import { gatherFirewall } from '../../network/doctor/firewall/gather.ts';
 import { unloadableRulesets } from '../../network/doctor/firewall/savedRuleset.ts';
 import { gatherTransitDrops } from '../../network/doctor/firewall/transit.ts';
@@ -93,7 +92,7 @@ async function gatherNodeFacts(
       ? hostOverlapWarnings(pools, config.state, config.run)
       : noticesOf(agent.status).host,
     foreignListen.length > 0 ? [] : connectToOwnPorts(agent.status?.listen ?? config.listen),
-    dialUnreachablePeers(agent.nodes, bootstrapAddresses),
+    dialUnreachablePeers(agent, bootstrapAddresses),
     probeMembers(config.run, agent),
     gatherKernelDifferences(config.run, agent.status !== undefined),
   ]);
@@ -191,10 +190,11 @@ function connectToOwnPorts(listen: readonly string[]): Promise<readonly PortFact
 
 /** Connects to unreachable members or, if the agent is down, to the bootstrap addresses. */
 function dialUnreachablePeers(
-  nodes: readonly NodeReport[] | undefined,
+  { status, nodes = [] }: Facts['agent'],
   bootstrapAddresses: readonly string[],
 ): Promise<readonly DialAttempt[]> {
-  const silent = nodes?.filter(({ state }) => state === 'silent') ?? [];
+  const ephemeral = status && absentEphemeralMembers(status);
+  const silent = nodes.filter(({ state, member }) => state === 'silent' && !ephemeral?.has(member));
   const targets = [
     ...silent.flatMap(({ name, dial }) => dial.slice(0, 2).map((at) => ({ name, at }))),
     ...bootstrapAddresses.map((at) => ({ name: '', at })),

@@ -1,6 +1,7 @@
 /** The table of members in `hedgerow status`, with departed and unreachable ones first. */
 import { prefixOf } from '@hedgerow/core/address';
 import type { NodeReport, PeerStatus, PoolUse, Status } from '../../contract/status.ts';
+import { absentEphemeralMembers } from '../../member/wording/notices.ts';
 import { hostAddress } from '../../support/outage.ts';
 import { formatCount, plural, roundedDurationText, shortId } from '../../support/text.ts';
 import { colourByTone, type Screen, tableWithHeader } from './terminal.ts';
@@ -10,7 +11,7 @@ const maxRows = 20;
 
 const stateOrder = ['gone', 'silent', 'here', 'connected', 'apart'];
 
-type PeerView = Pick<Status, 'isPeer' | 'peers' | 'member' | 'name' | 'pools'>;
+type PeerView = Pick<Status, 'isPeer' | 'peers' | 'member' | 'name' | 'pools' | 'guardians'>;
 
 /** The members of a cluster, with how each uses its addresses as far as this node can know. */
 export function nodesText(
@@ -19,7 +20,10 @@ export function nodesText(
   { colour }: Screen,
 ): string {
   const all = nodes ?? nodesFromStatus(status);
-  const sorted = [...all].sort((a, b) => stateOrder.indexOf(a.state) - stateOrder.indexOf(b.state));
+  const omitted = absentEphemeralMembers(status);
+  const sorted = all
+    .filter(({ member }) => !omitted.has(member))
+    .sort((a, b) => stateOrder.indexOf(a.state) - stateOrder.indexOf(b.state));
   const groups = groupsOf(status.pools);
   const rows = sorted.slice(0, maxRows).map((node) => {
     const peer = status.peers.find((each) => each.member === node.member);

@@ -118,6 +118,7 @@ function ownNodeText({
   cluster,
   network,
   zone,
+  ephemeral,
   version,
   upMs,
   listen,
@@ -126,7 +127,7 @@ function ownNodeText({
   const rows = [
     // The start of the cluster id distinguishes clusters with the same name.
     ['cluster', `${cluster}  ${network.slice(0, 23)}`],
-    ['host', shortId(member)],
+    ['host', `${shortId(member)}${ephemeral ? ', ephemeral' : ''}`],
     ['zone', zone],
     ['listens', listen.join(', ')],
     ['tunnel', tunnel ? tunnelText(tunnel) : ''],

@@ -35,7 +35,7 @@ function afterJoins(count: number): string {
     newcomer.member,
     { network, invitation, proof, level: highestLevel },
     '',
-    nowMs,
+    { nowMs },
   );
   return answer.kind === 'refused' ? answer.message : answer.kind;
 }

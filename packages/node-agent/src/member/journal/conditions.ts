@@ -33,11 +33,11 @@ export function conditionsOf(status: Status): ReadonlyMap<string, Condition> {
       logDelayMs: 0,
     });
   }
-  for (const { member, name, connected, gone, apart, revoked } of status.peers) {
+  for (const { member, name, connected, gone, apart, revoked, ephemeral } of status.peers) {
     if (connected || gone === true || apart === true || revoked === true) continue;
     conditions.set(`peer ${member}`, {
       startEvent: {
-        level: 'warn',
+        level: ephemeral ? 'info' : 'warn',
         code: 'peer',
         message: `${name || shortId(member)} is unreachable`,
         member,

@@ -6,8 +6,7 @@ import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { AgentOptions } from '../../contract/agent.ts';
 import { detach } from '../../support/bugs.ts';
 import { createPublishLimitCheck, sendRevocation } from '../admission/access.ts';
-import { explainNonMember } from '../admission/answerJoin.ts';
-import { createJoinHandler } from '../admission/joinHandler.ts';
+import { answerJoin, explainNonMember } from '../admission/answerJoin.ts';
 import { alarmFor } from '../audience.ts';
 import { createTransport, defaultListen, type Transport } from '../transport/index.ts';
 import type { DialFault, TransportOptions } from '../transport/types.ts';
@@ -78,7 +77,8 @@ export async function openTransport(
       rejectionReason: (peer) => explainNonMember(node, peer),
       onKeys: (from, encodedRing) => exchangeKeyRing(preSharedKeys, transport, from, encodedRing),
       ...requestHandlers(currentHandlers),
-      onJoin: createJoinHandler(parts),
+      onJoin: (...request) =>
+        currentHandlers()?.join(...request) ?? answerJoin(parts(), ...request),
       onMessage: (from, message) => {
         guests.onMessage(from, message);
         // Grants are subject to the sender's publishing limit too, because this node would publish their records.

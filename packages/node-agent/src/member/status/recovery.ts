@@ -13,6 +13,7 @@ import type { Status } from '../../contract/status.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { authorityKeyPath } from '../store/index.ts';
 import { advisedSteps, removalSentence } from '../wording/removals.ts';
+import { withoutEphemeralSteps } from './ephemeral.ts';
 import { answeringMembers } from './waiting.ts';
 
 const maxReasons = 3;
@@ -58,10 +59,8 @@ export function recoveryStatus(parts: Sources): Pick<Status, 'hasOpenBlock' | 'r
   const { state } = parts.shell;
   const { members, admissions } = env.replica;
   const answering = answeringMembers(parts);
-  const plan = exemptAnsweringMembers(
-    remediesOf(state, env, parts.tasks.contacts.unknownMembers()),
-    answering,
-  );
+  const remedies = remediesOf(state, env, parts.tasks.contacts.unknownMembers());
+  const plan = withoutEphemeralSteps(parts, exemptAnsweringMembers(remedies, answering));
   const reasons = plan[0]?.members.flatMap((member) => answering.get(member) ?? []) ?? [];
   const context = {
     nameOf: (member: MemberId): string => commandLineName(members, member),

@@ -32,6 +32,7 @@ import type { Parts } from '../runtime/parts.ts';
 import { machinePools } from '../runtime/poolKinds.ts';
 import { voteOf } from '../vote.ts';
 import { drainStatus } from './drains.ts';
+import { withoutEphemeralDials } from './ephemeral.ts';
 import { noticeFields } from './notices.ts';
 import { isDepartedWithPins, offlineStatus, pinStatus, waitingForOffline } from './offline.ts';
 import { isUnconnectedByDesign, msSinceContact, namedMember } from './peers.ts';
@@ -87,7 +88,7 @@ export function statusOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>
     ),
     ...voteOf(parts).waiting(),
     ...waitingForHoldDowns(node),
-    ...waitingForDials(dials, isLastMember(parts)),
+    ...waitingForDials(withoutEphemeralDials(parts, dials), isLastMember(parts)),
     ...parts.features.flatMap((feature) => feature.waiting?.() ?? []),
     ...parts.failedChecks.values(),
   ];

@@ -52,8 +52,10 @@ export function node({
         registers: { isGone: (id: string) => gone.includes(id) },
         admissions: {
           roots: { founders: [] },
+          members: () => [...members.keys()],
           isAdmitted: () => true,
           isRevoked: () => false,
+          isEphemeral: () => false,
           mayAdmit: () => true,
           mayOrder: () => true,
           authorities: { current: ['Kx', 'Ky', 'Kz'] },

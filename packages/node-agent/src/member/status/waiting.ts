@@ -63,6 +63,11 @@ const agentAnsweredFaults: ReadonlySet<string> = new Set([
   'not-admitted',
 ]);
 
+/** True if the failure of a dial proves that an agent runs at its address. */
+export function hasAgentAnswered(refusal: Refusal | undefined): boolean {
+  return agentAnsweredFaults.has(refusal?.code ?? '');
+}
+
 const revokedStillDialsText =
   'it is revoked, and still tries to connect. Power it off; it can be forgotten two minutes later.';
 
@@ -77,8 +82,7 @@ export function answeringMembers({
   for (const { member, connected, refusal } of transport.dials()) {
     // Skip revoked members. This node blocks dials to them itself, so the failure says nothing about them.
     if (member === undefined || connected || admissions.isRevoked(member)) continue;
-    if (refusal !== undefined && agentAnsweredFaults.has(refusal.code))
-      answering.set(member, refusal);
+    if (refusal !== undefined && hasAgentAnswered(refusal)) answering.set(member, refusal);
   }
   for (const member of turnedAway({ state, env }))
     if (admissions.isRevoked(member))

@@ -31,6 +31,7 @@ test.each([
       isAdmitted: () => true,
       mayAdmit: no,
       mayOrder: no,
+      isEphemeral: no,
     };
     const members = new Map(known.map((name) => [name, { name }]));
     const warnings = membershipWarnings({

@@ -25,7 +25,9 @@ export function membershipWarnings({
   if (members.length < 2 && operators.length === members.length) return [];
   const keyCountWord = (['one', 'two'] as const)[admissions.authorities.current.length - 1];
   const keyWarnings = keyCountWord === undefined ? [] : [warning('few-keys', keyCountWord, {})];
-  const candidate = members.find((member) => !operators.includes(member));
+  const candidate = members.find(
+    (member) => !operators.includes(member) && !admissions.isEphemeral(member),
+  );
   if (operators.length > 1 || candidate === undefined) return keyWarnings;
   // Do not warn of too few operators until this node has synchronized its replicated set, which may still lack some.
   if (!hasSynchronized({ state: shell.state, env })) return keyWarnings;

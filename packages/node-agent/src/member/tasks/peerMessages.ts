@@ -4,6 +4,7 @@ import type { MemberId } from '@hedgerow/core/internal/crypto';
 import * as z from 'zod';
 import { answerQuery, decode } from '../addresses/addressQueries.ts';
 import { handleLeaveOrder } from '../operations/departures.ts';
+import { createJoinHandler } from '../operations/joinHandler.ts';
 import { handleRevocation } from '../operations/members.ts';
 import { answerPoolQuestion } from '../operations/poolPolls.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -21,6 +22,7 @@ export function answerRequests(parts: Parts): Tasks['requests'] {
     handlers: () => handlers,
     start() {
       handlers = {
+        join: createJoinHandler(parts),
         nodeSummary: () => encodeOwnSummary(parts),
         alarms: () => encodeOwnAlarms(parts),
         routes: () => encodeOwnRoutes(parts),

@@ -1,18 +1,18 @@
 /** Refuses the option `ephemeral` where it cannot apply. A member's mark is signed at its join, and never changes. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { MemberKind } from '@hedgerow/core/internal/diagnostics';
+import { type Terms, termsByKind } from '@hedgerow/core/internal/diagnostics';
 
 /** Refuses an option that differs from the member's mark. An omitted option keeps the mark. Code: `bad-option`. */
 export function checkEphemeralOption(
   option: boolean | undefined,
   isEphemeral: boolean,
-  kind: MemberKind,
+  { kind, either }: Terms = termsByKind.host,
 ): Result<void> {
   if (option === undefined || option === isEphemeral) return ok(undefined);
-  const rejoin =
-    kind === 'host'
-      ? 'run "hedgerow down" ("hedgerow leave" if "up" did not set it up), and join again'
-      : 'open it without the option, call leave(), and join with an empty `stateDir`';
+  const rejoin = either(
+    'run "hedgerow down" ("hedgerow leave" if "up" did not set it up), and join again',
+    'open it without the option, call leave(), and join with an empty `stateDir`',
+  );
   return refuse(
     'bad-option',
     `This ${kind} joined as ${isEphemeral ? 'an ephemeral' : 'a lasting'} member, which cannot change. Omit \`ephemeral\`. To make it ${option ? 'ephemeral' : 'lasting'}, ${rejoin}.`,

@@ -2,6 +2,18 @@
 import { membershipCodes } from '@hedgerow/core/internal/diagnostics';
 import type { Status, StatusNotice } from '../../contract/status.ts';
 
+/** The unreachable ephemeral members that are no guardians of this node. One warning stands for them all. */
+export function absentEphemeralMembers({
+  peers,
+  guardians,
+}: Pick<Status, 'peers' | 'guardians'>): ReadonlySet<string> {
+  const absent = peers
+    .filter(({ ephemeral, connected }) => ephemeral && !connected)
+    .filter(({ apart, gone, revoked }) => !apart && !gone && !revoked)
+    .map(({ member }) => member);
+  return new Set(absent.filter((member) => !guardians.members.includes(member)));
+}
+
 /** The notices about this host, and those about the cluster's membership. */
 export function noticesOf({
   notices = [],

@@ -1,5 +1,6 @@
 /** Tells the user of `up` how to remove the hosts that do not answer. */
 
+import { absentEphemeralMembers } from '../../../member/wording/notices.ts';
 import { outageActions } from '../../../member/wording/outageSteps.ts';
 import { commandOf, sameNameNotes } from '../../../member/wording/removals.ts';
 import { isCausedByOutage } from '../../../support/outage.ts';
@@ -14,9 +15,11 @@ import type { CallerContext } from '../types.ts';
 /** Returns the `forget` commands, and the lines that present them. Both are empty if all hosts answer. */
 export async function lostHostAdvice(
   caller: CallerContext,
-  roster: OutageMembers,
+  all: OutageMembers,
 ): Promise<{ readonly commands: readonly string[]; readonly lines: readonly string[] }> {
-  const { unreachable } = roster;
+  const ephemeral = absentEphemeralMembers(all.status);
+  const unreachable = all.unreachable.filter(({ member }) => !ephemeral.has(member));
+  const roster = { ...all, unreachable };
   const isKeyStored = (await storedKeyPath(caller)) !== undefined;
   const steps = await fetchRemovalSteps(caller.config.run, roster);
   const commands = steps.map((step) => commandOf(step, isKeyStored));

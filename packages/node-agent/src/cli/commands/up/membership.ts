@@ -102,7 +102,7 @@ export function planMembership(
       `This host is a member of another cluster (${shortClusterId(cluster)}) than the token's (${shortClusterId(token.cluster)}). To move it, run "hedgerow down" first. To stay, pass no token and unset HEDGEROW_TOKEN. Nothing was changed.`,
     );
   if (facts.state === 'member') {
-    const markCheck = checkEphemeralOption(ephemeral, facts.ephemeral ?? false, 'host');
+    const markCheck = checkEphemeralOption(ephemeral, facts.ephemeral ?? false);
     if (!markCheck.ok) return markCheck;
   }
   const notices = initOptions

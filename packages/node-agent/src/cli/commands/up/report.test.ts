@@ -39,6 +39,7 @@ async function serve({
       name: 'birch',
       network: 'c1',
       routes: 'vxlan',
+      peers: [],
       pools,
       ...status,
     }),

@@ -262,10 +262,8 @@ async function runDoctor(
   return ok(diagnoseSetUp(facts, hasAgentRun));
 }
 
-function remainingSetupSteps(
-  { members }: OutageMembers,
-  key: string | undefined,
-): readonly string[] {
+function remainingSetupSteps(roster: OutageMembers, key: string | undefined): readonly string[] {
+  const members = roster.members.filter(({ ephemeral }) => !ephemeral);
   const todo: string[] = [];
   const operators = members.filter(({ role }) => role === 'operator');
   if (members.length < minSafeClusterSize)
