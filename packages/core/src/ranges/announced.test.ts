@@ -1,16 +1,16 @@
 import { expect, it } from 'vitest';
 import { formatPrefix } from '../address/index.ts';
-import { isHostPrefixes } from '../entries/hostPrefixes.ts';
-import { parsePoolSpec } from '../pool/index.ts';
-import type { Replica } from '../replica/types.ts';
-import { must } from '../result.ts';
 import {
   announcedRanges,
   maxListedRanges,
   mayOmitRanges,
   withoutRangeGateways,
   withRangeGateways,
-} from './announced.ts';
+} from '../cluster/blocks/index.ts';
+import { isHostPrefixes } from '../entries/hostPrefixes.ts';
+import { parsePoolSpec } from '../pool/index.ts';
+import type { Replica } from '../replica/types.ts';
+import { must } from '../result.ts';
 import { publishedRanges } from './list.ts';
 
 const pools = [

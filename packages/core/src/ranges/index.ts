@@ -7,7 +7,7 @@ export {
   mayOmitRanges,
   withoutRangeGateways,
   withRangeGateways,
-} from './announced.ts';
+} from '../cluster/blocks/index.ts';
 export { RangeKeeper, type RangeRecord } from './keeper.ts';
 export { announcesRanges, type ListedRange, listRanges, publishedRanges } from './list.ts';
 export { RangeListFollower } from './listChanges.ts';

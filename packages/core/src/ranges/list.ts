@@ -5,10 +5,10 @@
  * that the ownership view assigns to its signer. That view has one owner for each address.
  */
 import { compareAddress, prefixOf } from '../address/index.ts';
+import { announcedRanges } from '../cluster/blocks/index.ts';
 import type { Piece } from '../cluster/contract/index.ts';
 import type { MemberId } from '../crypto/types.ts';
 import type { Replica } from '../replica/types.ts';
-import { announcedRanges } from './announced.ts';
 import type { RangeKeeper } from './keeper.ts';
 
 /** A range, and the host or peer that has it. */

@@ -5,10 +5,10 @@
  * Guarantee: after each update, `at` agrees with `listRanges`.
  */
 import type { Cidr } from '../address/types.ts';
+import { announcedRanges } from '../cluster/blocks/index.ts';
 import type { Piece } from '../cluster/contract/index.ts';
 import type { MemberId } from '../crypto/types.ts';
 import type { MemberBody } from '../entries/types.ts';
-import { announcedRanges } from './announced.ts';
 import type { RangeKeeper } from './keeper.ts';
 import { isBlockOf, type ListedRange } from './list.ts';
 

@@ -5,6 +5,14 @@
  */
 
 export {
+  announcedRanges,
+  isRangeGateway,
+  maxListedRanges,
+  mayOmitRanges,
+  withoutRangeGateways,
+  withRangeGateways,
+} from './announcedRanges.ts';
+export {
   blocksWithRoom,
   closeAllBlocks,
   closeBlock,

@@ -5,8 +5,8 @@
 import { type Prefix, prefixOf, sizeOf, subtract } from '../../address/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { Pool } from '../../pool/types.ts';
-import { announcedRanges } from '../../ranges/announced.ts';
 import type { Turn } from '../state/index.ts';
+import { announcedRanges } from './announcedRanges.ts';
 import { capacityOf, usableShares } from './usable.ts';
 
 /** The ranges that a member lists in the pool: a peer in its pin statement, and a host in its announcement. */

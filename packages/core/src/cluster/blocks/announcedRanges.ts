@@ -14,13 +14,13 @@ import {
   prefixOf,
   sizeNumber,
   splitInto,
-} from '../address/index.ts';
-import { blockOf, bookPool, gatewayOf } from '../book/index.ts';
-import type { Piece } from '../cluster/contract/index.ts';
-import { maxHostAddresses, maxHostPrefixes } from '../entries/index.ts';
-import type { MemberBody } from '../entries/types.ts';
-import { hasHostRanges } from '../pool/index.ts';
-import type { Pool } from '../pool/types.ts';
+} from '../../address/index.ts';
+import { blockOf, bookPool, gatewayOf } from '../../book/index.ts';
+import { maxHostAddresses, maxHostPrefixes } from '../../entries/index.ts';
+import type { MemberBody } from '../../entries/types.ts';
+import { hasHostRanges } from '../../pool/index.ts';
+import type { Pool } from '../../pool/types.ts';
+import type { Piece } from '../contract/index.ts';
 
 type Announcement = Pick<MemberBody, 'inPools'>;
 
