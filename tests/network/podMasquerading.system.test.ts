@@ -99,7 +99,7 @@ describe.skipIf(requires(needs))('the masquerading of pods', () => {
     return startPod(subnets, member, { ipMasq, ipam });
   }
 
-  test("lasts through an upgrade and a rollback, and only the old release's pods have rules of ptp", async () => {
+  test('lasts through an upgrade and a rollback, without rules of ptp', async () => {
     const pods = [await start(await rollOut(old, {}))];
     await untilReached(pods[0] as Pod, { addresses: [outside.address] });
     const expectOutsideReached = async (): Promise<void> => {
@@ -107,10 +107,10 @@ describe.skipIf(requires(needs))('the masquerading of pods', () => {
     };
     for (const program of [hedgerow, old]) {
       const ipMasq = await rollOut(program, {}, async () => {
-        pods.push(await start(program === old));
+        pods.push(await start(false));
         await expectOutsideReached();
       });
-      expect(ipMasq).toBe(program === old);
+      expect(ipMasq).toBe(false);
       pods.push(await start(ipMasq));
       await expectOutsideReached();
     }

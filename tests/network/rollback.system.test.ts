@@ -56,7 +56,7 @@ describe.skipIf(requires(needs))('the kernel state', () => {
 
   beforeAll(async () => {
     const { tree } = await releaseBuild(release);
-    old = createRequire(import.meta.url)(`${tree}/packages/node-agent/dist/host/network/index.js`);
+    old = createRequire(import.meta.url)(`${tree}/packages/node-agent/dist/network/index.js`);
     host = await createEdgeHost(cleanup);
     birch = await host.attach('eth0', '192.0.2', '2001:db8');
     guest = await host.attach('br-guests', '172.21.0', 'fd21');
