@@ -175,7 +175,7 @@ function refuseOverdue(
   if (heir === undefined || heir === agent.member || registers.isGone(heir)) return undefined;
   return refuse(
     'not-ready',
-    `${labelOf(ranges, heir)} keeps ${block?.prefix} for this host, but has not handed it over. It must run, and be newer than Hedgerow 0.7.0. Start or upgrade it, and repeat the call.`,
+    `${labelOf(ranges, heir)} keeps ${block?.prefix} for this host, but has not handed it over. Start it, and repeat the call.`,
   );
 }
 
