@@ -4,11 +4,11 @@ import { TakenAddresses } from './takenAddresses.ts';
 
 const value = fc.bigInt(0n, 12n);
 
-it('finds the same free address as a scan, after any changes', () => {
+it('finds the same free address as a scan, after any changes', async () => {
   const changes = fc.array(fc.tuple(fc.constantFrom('add', 'add', 'delete'), value), {
     size: 'medium',
   });
-  fc.assert(
+  await fc.assert(
     fc.property(changes, value, value, (drawn, first, length) => {
       const [taken, model] = [new TakenAddresses(), new Set<bigint>()];
       for (const [method, each] of drawn) {

@@ -38,7 +38,7 @@ function node(gone: readonly string[] = []) {
     env: {
       nowMs: 100,
       replica: {
-        pins: { inForce: () => [], of: () => undefined },
+        pins: { inForce: () => [], of: () => undefined, unconfirmedWith: () => [] },
         members,
         pools: { current: new Map() },
         present: members,
