@@ -132,6 +132,7 @@ export class Machine {
         const status = statuses.get(member);
         return status === 'member' ? undefined : status;
       },
+      nonVoters: new Set(this.#world.nonVoters),
       pools: this.#world.pools,
       isCreatorGone: [...statuses.values()][0] !== 'member',
       isLeaving: this.isLeaving,

@@ -118,6 +118,18 @@ describe('the cluster', () => {
     expect(world.run(10_000, () => b.status()?.voters.length === 4)).toBe(true);
   });
 
+  it('takes the votes of ephemeral members, even of the leader, once three others can vote', () => {
+    const { world, a, b, allocate } = cluster(4);
+    world.nonVoters.add(a.member).add(b.member);
+    const third = world.join();
+    world.run(30_000);
+    const lasting = world.machines.slice(2).map(({ member }) => member);
+    expect(third.status()?.voters.toSorted()).toEqual(lasting.toSorted());
+    world.destroy(a);
+    world.destroy(b);
+    expect(allocate(third, 'x')).toBe('10.0.0.2');
+  });
+
   it('lets one of three voters leave while another is off, and makes that one a voter again when it returns', () => {
     const { world, a, b, allocate } = cluster(3);
     const off = world.machines.slice(2);

@@ -20,6 +20,8 @@ export class World {
   machines: Machine[] = [];
   /** Each machine knows a prefix of this list. */
   readonly membership: [member: string, standing: MemberStatus][] = [];
+  /** The ephemeral members, once enough others exist. A machine reads it when it learns of a member. */
+  readonly nonVoters = new Set<string>();
   /** The directed links that drop everything, as `FROM TO`. */
   readonly cuts = new Set<string>();
   /** The shares of messages that are lost, repeated and late, and of writes that are slow. */
