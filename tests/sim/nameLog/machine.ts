@@ -18,6 +18,7 @@ interface World {
   readonly nowMs: number;
   readonly random: Random;
   readonly sizes: SizeLimits;
+  readonly nonVoters: ReadonlySet<string>;
   readonly pools: NameLogView['pools'];
   readonly membership: readonly [member: string, standing: MemberStatus][];
   readonly rates: { readonly slowDisk: number };
