@@ -57,13 +57,13 @@ it('a host that is reinstalled by name chooses no address until confirmRestore()
 
 it('in a cluster of two, a name does not force, and an id frees no range that only the lost peer knew', async () => {
   const tuning = { ...fastTuning, heartbeatMs: 500, forgetRestMs: 0, withdrawAfterMs: 500 };
+  const listen = [await loopback()];
   let a = await open('a', {
     create: true,
     pools: ['pods=10.244.0.0/21,block=24'],
     tuning,
-    listen: [await loopback()],
+    listen,
   });
-  const listen = a.agent.status().addresses;
   const lost = await add('b', a, { tuning });
   const known = own(lost);
   await until('a knows the first range', () => listed(a).length === 2);

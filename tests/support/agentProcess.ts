@@ -48,6 +48,7 @@ export interface AgentStatus {
     readonly member: string;
     readonly name: string;
     readonly connected: boolean;
+    readonly lastHeardMs?: number;
     readonly gone?: boolean;
   }[];
   readonly waiting: readonly Diagnostic[];

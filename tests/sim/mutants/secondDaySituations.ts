@@ -150,8 +150,8 @@ function reinstalledInPair(sim: Simulator): string | undefined {
   wait(cluster, 10 * minute);
   const host = reinstall(sim, first, true);
   wait(cluster, 10 * minute);
-  if (cluster.violation) return cluster.violation.message;
-  if (host.program?.replaces?.ranges.join() !== unknown) return 'the doubt does not come about';
+  if (host.program?.replaces?.ranges.join() !== unknown)
+    return cluster.violation?.message ?? 'the doubt does not come about';
   sim.tellForget(other, first.member, true);
   wait(cluster, 5_000);
   host.program?.requestRange(unknown);

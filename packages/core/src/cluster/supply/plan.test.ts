@@ -77,7 +77,8 @@ describe('the supply plan', () => {
       prefix: block,
     } as const;
     const spare = { ...node.estate, holdings: [reserve] };
-    expect(planSupply({ state, pool: ranged, nowMs, spare, excluded: [] }).open).toEqual([]);
+    const supply = { state, pool: ranged, nowMs, spare, excluded: [], minReserve: 0 };
+    expect(planSupply(supply).open).toEqual([]);
   });
 
   it('3: under a fence, a node that already has an open block requests a specific unfenced one', () => {

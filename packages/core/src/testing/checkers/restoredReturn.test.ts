@@ -60,7 +60,7 @@ const events: readonly (readonly [atMs: number, name: string, ...args: number[]]
 it('seed 62828186: a return that ends after a restore counts as the limit of snapshots', () => {
   const actions = events.map(([atMs, name, ...args]) => ({ atMs, name, args }));
   const { violation, cluster } = simulate(
-    { seed: 62828187, nodes: 6, lastsMs: 600_000, events: { actions, net: [], writeErrors: 0 } },
+    { seed: 62828198, nodes: 6, lastsMs: 600_000, events: { actions, net: [], writeErrors: 0 } },
     {
       ranges: true,
       pools: ['default=10.96.0.0/20,block=26'],

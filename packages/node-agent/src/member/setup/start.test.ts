@@ -46,6 +46,7 @@ function node(
         registers: { isGone: (id: string) => id === 'Kc' || id === 'Kretired' },
         admissions: {
           isAdmitted: (id: string) => id !== 'Kd',
+          isEphemeral: () => false,
           isRevoked: (id: string) => id === 'Kd',
           proofOfEnd: (id: string) => (id === 'Kd' ? [revocation] : []),
         },

@@ -4,6 +4,7 @@ import { basename, dirname } from 'node:path';
 import { must, ok, type Result, refuse } from '@hedgerow/core';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { PoolReport } from '../../../contract/pools.ts';
+import type { StoredMember } from '../../../member/setup/storedMember.ts';
 import { scriptFile } from '../../../network/index.ts';
 import { withSafeRouteMode } from '../../../network/setup/encryption.ts';
 import { version } from '../../../support/version.ts';
@@ -82,7 +83,7 @@ export class FakeHost implements Host {
 
   readonly node: LocalNode = {
     currentMember: async () =>
-      ok(this.state.member?.end === 'left' ? undefined : this.state.member),
+      ok(this.state.member?.end === 'left' ? undefined : (this.state.member as StoredMember)),
     lastMember: async () => ok(this.state.member),
     damagedMember: () => undefined,
     hasState: () => this.state.member !== undefined,
