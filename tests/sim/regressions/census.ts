@@ -398,4 +398,16 @@ export const census: readonly Regression[] = [
     ],
     test: ['cluster/census/removedTogether.test.ts', 'without any known space'],
   },
+  {
+    name: 'undoneGrantToHeirReported',
+    says: 'S2 reports a grant to the heir that the census has undone',
+    patches: [
+      {
+        file: 'testing/checkers/risingVersions.ts',
+        search: 'member === heir ? [heirEstate] :',
+        replace: '',
+      },
+    ],
+    test: ['testing/checkers/risingVersions.test.ts', 'was undone'],
+  },
 ];

@@ -1,4 +1,5 @@
 /** S2: no two accepted grants over one address at one version. */
+import type { Estate } from '../../estate/types.ts';
 import type { RecordStatus } from '../../ownership/types.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { changedHoldings, excusesDoubleGrant, isNamedInCensus } from '../truth/index.ts';
@@ -33,7 +34,7 @@ export function risingVersions(): Checker {
           const isVoid =
             isCensus &&
             previousGrant !== undefined &&
-            isUnknownToSurvivors(node, previousGrant.recipient, block);
+            isUnknownToSurvivors(node, before, previousGrant.recipient, block);
           if (previousGrant !== undefined && previousGrant.version >= version) {
             if (!isVoid)
               return `${node.name} accepted ${prefix} at version ${version}, after another grant of it at version ${previousGrant.version}`;
@@ -63,16 +64,19 @@ export function risingVersions(): Checker {
 
 /**
  * True if survivors may not know that this member accepted the block. Either it was force-forgotten, or it crashed
- * before it learned of the write, never used the block, and a census restored its register to the earlier value.
+ * before it learned of the write, never used the block, and a census restored its register to the earlier value. That member
+ * can be the heir itself, so `heirEstate` is the heir's estate before it inherited.
  */
 function isUnknownToSurvivors(
-  { cluster, replica }: Machine,
+  { cluster, replica, member: heir }: Machine,
+  heirEstate: Estate | undefined,
   member: string,
   block: number,
 ): boolean {
   if (isNamedInCensus(cluster, member)) return true;
   if (replica?.registers.givenBack(member) === undefined) return false;
-  const holdings = cluster.registers.of(member).flatMap((estate) => estate.holdings);
+  const estates = member === heir ? [heirEstate] : cluster.registers.of(member);
+  const holdings = estates.flatMap((estate) => estate?.holdings ?? []);
   return !cluster.givenUp.blocksOf(holdings).includes(block);
 }
 
