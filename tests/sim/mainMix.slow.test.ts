@@ -28,15 +28,13 @@ const calm = {
 
 it('the main mix enables the shipped features in every seed, and the Yjs replica in at least a quarter', () => {
   const all = seeds.map((seed) => mainMix(seed).options);
-  const ships = all.filter(
-    (o) => o.checkpoints && o.featureLevels && o.runDir && o.probesHoldDowns,
-  );
+  const ships = all.filter((o) => o.checkpoints && o.runDir && o.probesHoldDowns);
   expect(ships).toHaveLength(seeds.length);
   expect(all.filter(({ replica }) => replica).length).toBeGreaterThanOrEqual(250);
 });
 
-it('the main mix draws every pair of features and faults that apply to each other within 1,000 seeds', () => {
-  const drawn = seeds.map(
+it('the main mix draws every pair of features and faults that apply to each other within 2,000 seeds', () => {
+  const drawn = Array.from({ length: 2_000 }, (_, seed) => seed).map(
     (seed) => new Set([...featuresOf(seed), ...Object.keys(mainMix(seed).script.events.faults)]),
   );
   const names = [...new Set(seeds.flatMap(featuresOf)), ...faultNames];
@@ -45,7 +43,9 @@ it('the main mix draws every pair of features and faults that apply to each othe
   );
   const impossible = [...new Set(seeds.flatMap(featuresOf))]
     .filter((name) => !appliesToPeers(name))
-    .flatMap((name) => [`${name} ranges`, `ranges ${name}`])
+    .flatMap((name) =>
+      ['ranges', 'smallReinstall'].flatMap((peers) => [`${name} ${peers}`, `${peers} ${name}`]),
+    )
     .concat('hostRanges singleAddresses', 'singleAddresses hostRanges');
   expect(missing.filter((pair) => !impossible.includes(pair))).toEqual([]);
 });

@@ -161,7 +161,7 @@ async function removeFormer(
 function refuseForceByName({ ranges }: Peer, former: string): Result<never> {
   return refuse(
     'cannot-remove',
-    `The removal of ${labelOf(ranges, former)} has no quorum and needs force, which a name does not allow. If this host ran that peer, pass \`replaces: '${former}'\`.`,
+    `The removal of ${labelOf(ranges, former)} has no quorum and needs force, which a name does not allow. If this host ran that peer, open the same \`stateDir\`, which has joined, with \`replaces: '${former}'\`.`,
   );
 }
 

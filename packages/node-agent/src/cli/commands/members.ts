@@ -165,9 +165,11 @@ export function membersText(
 /** Describes what `member revoke` will do, for its confirmation prompt. */
 export function revocationPlanText({ member, name, admitted }: RevocationPlan): string {
   const others = admitted.map(nameOrId).join(', ');
+  const keptSpaceText =
+    'Its containers keep their addresses, and it keeps its address space. To reclaim the space, power it off, then run "hedgerow forget".';
   return [
-    `Revoke ${name || '?'} (${shortId(member)}): all hosts will refuse its connections, and its key can never join again.`,
-    'Its containers keep their addresses, and it keeps its address space. To reclaim the space, power it off, then run "hedgerow forget".',
+    `Revoke ${name || 'the host that never started'} (${shortId(member)}): all hosts will refuse its connections, and its key can never join again.`,
+    ...(name === '' ? [] : [keptSpaceText]),
     ...(others === ''
       ? []
       : [`It admitted ${others}. They remain members: also revoke any that you do not recognize.`]),
