@@ -55,6 +55,16 @@ it.each(sample(seeds.slice(0, 36), 6))('seed %i breaks no invariant', (seed) => 
   expect(simulate(script, options).violation).toBe(undefined);
 });
 
+it.each([
+  ['no member can propose a checkpoint', 2500148],
+  ['a donor cannot repeat its grant', 2500176],
+])('a lost quorum is excused where %s', (_, seed) => {
+  const { script, options } = mainMix(seed);
+  const { cluster, violation } = simulate(script, options);
+  expect(violation).toBe(undefined);
+  expect(cluster.excused.has('a register without a quorum of voting guardians')).toBe(true);
+});
+
 it('with --forget-after, a node that is cut off is forgotten, and stops allocating', () => {
   const actions = [
     { atMs: 0, name: 'forgetAfter', args: [60_000] },

@@ -212,4 +212,16 @@ export const checkpoints: readonly Regression[] = [
     ],
     test: ['cluster/checkpoints/checkpoints.test.ts', 'left every member without a quorum'],
   },
+  {
+    name: 'checkpointWithoutProposerReported',
+    says: 'L11 expects a checkpoint although no running member has a quorum of guardians',
+    patches: [
+      {
+        file: 'testing/checkers/boundedStorage.ts',
+        search: 'lacksProposer(cluster, replica)',
+        replace: 'false',
+      },
+    ],
+    test: ['../../../tests/sim/mainMix.slow.test.ts', 'no member can propose'],
+  },
 ];

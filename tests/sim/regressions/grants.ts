@@ -424,4 +424,16 @@ export const grants: readonly Regression[] = [
     ],
     situation: 'holderGrantedTwice',
   },
+  {
+    name: 'unrepeatedGrantReported',
+    says: 'L1 expects the record of a grant that only a donor without a quorum has',
+    patches: [
+      {
+        file: 'testing/checkers/convergence.ts',
+        search: 'awaitsDonorWithoutQuorum(cluster, record)',
+        replace: 'false',
+      },
+    ],
+    test: ['../../../tests/sim/mainMix.slow.test.ts', 'cannot repeat its grant'],
+  },
 ];

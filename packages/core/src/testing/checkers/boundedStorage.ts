@@ -8,6 +8,7 @@ import { isFenceStatementEntry } from '../../fence/index.ts';
 import { entriesAfterCut, isRetired } from '../../replica/checkpoints.ts';
 import type { Replica } from '../../replica/types.ts';
 import type { Checker, Machine, World } from '../contract/index.ts';
+import { hasNoQuorum } from '../truth/index.ts';
 
 /** The number of checkpoints that still list a member after it has left or was forgotten. */
 const maxListedGenerations = 4;
@@ -138,6 +139,7 @@ function checkCompaction(node: Machine): string | undefined {
   const entryCount = entriesAfterCut(replica);
   if (entryCount >= maxEntries && awaitsDeadVoters(node))
     return void cluster.excuse('L11', 'too many voters are dead');
+  if (entryCount >= maxEntries && lacksProposer(cluster, replica)) return undefined;
   if (entryCount >= maxEntries)
     return `has ${entryCount} entries after its checkpoint; the next was due at ${maxEntries}`;
   // Each stored update has at least one entry, so the limit on entries also applies to updates.
@@ -174,6 +176,12 @@ function canDecideCheckpoint(
     machines.flat().every(({ featureLevel = 0 }) => featureLevel > 0) &&
     view.disputes().length === 0
   );
+}
+
+/** A member proposes only if it reaches all members, or a quorum of its guardians. */
+function lacksProposer(cluster: World, { present }: Replica): boolean {
+  const voting = [...present.keys()].filter((member) => cluster.nodesOf(member).some(isVoting));
+  return voting.length < present.size && voting.every((member) => hasNoQuorum(cluster, member));
 }
 
 function isVoting({ state, member, cluster }: Machine): boolean {

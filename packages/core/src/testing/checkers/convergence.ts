@@ -1,6 +1,7 @@
 /** Checks that all ownership views become identical and correct within a bounded number of rounds (L1 and S7). */
 import { covers, prefixOf } from '../../address/index.ts';
 import { equalBytes } from '../../crypto/index.ts';
+import { recordId } from '../../entries/idsAndSignatures.ts';
 import type { OutboxEntry } from '../../estate/index.ts';
 import { guardianSetText } from '../../register/quorum.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
@@ -139,10 +140,22 @@ function checkViewCorrect(cluster: World): string | undefined {
       if (isUndone && recordExcuse(cluster, undoneChange, 'L1')) continue;
       if (mayBeUnpublished(cluster, member, pool, prefix)) continue;
       if (hasNoQuorum(cluster, member)) continue;
+      if (awaitsDonorWithoutQuorum(cluster, record)) continue;
       return `${member} holds ${prefix}, and the view says ${piece?.owner ?? 'several owners'}`;
     }
   }
   return undefined;
+}
+
+/** A recipient that crashes as it accepts a grant has the record only once the donor repeats it, which needs a quorum. */
+function awaitsDonorWithoutQuorum(cluster: World, record: string): boolean {
+  return cluster.registers
+    .all()
+    .some(
+      ({ member: donor, outbox }) =>
+        outbox.some((entry) => recordId(entry.record.body) === record) &&
+        hasNoQuorum(cluster, donor),
+    );
 }
 
 /**
