@@ -125,6 +125,7 @@ describe('the cluster', () => {
     world.run(30_000);
     const lasting = world.machines.slice(2).map(({ member }) => member);
     expect(third.status()?.voters.toSorted()).toEqual(lasting.toSorted());
+    expect(a.status()?.hasJoined).toBe(true);
     world.destroy(a);
     world.destroy(b);
     expect(allocate(third, 'x')).toBe('10.0.0.2');

@@ -43,4 +43,10 @@ export const nameLog: readonly Regression[] = [
     ],
     test: ['../../../tests/sim/nameLog/situations.test.ts', 'may have added another'],
   },
+  {
+    name: 'ephemeralAwaitsVote',
+    says: 'an ephemeral member never becomes ready, because it waits for a vote in the name log',
+    patches: [{ file: 'nameLog/status.ts', search: ' || isNonVoter(replica)', replace: '' }],
+    test: ['../../../tests/sim/nameLog/situations.test.ts', 'takes the votes of ephemeral members'],
+  },
 ];

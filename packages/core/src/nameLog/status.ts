@@ -29,7 +29,7 @@ export function statusOf(replica: Replica): NameLogStatus {
     missing:
       state === 'serving' ? [] : awaitedMembers.filter((member) => !reachablePeer(replica, member)),
     index: head.at.index,
-    hasJoined: isSelfVoter || hasAllVoters(replica),
+    hasJoined: isSelfVoter || hasAllVoters(replica) || isNonVoter(replica),
     mayLeave: replica.view.isLeaving && !isSelfVoter && isVoterListStored(replica),
     isUnverified: table.isUnverified,
     isSuspensionDue: isSuspensionDue(replica),
@@ -80,4 +80,8 @@ function isVoterListStored(replica: Replica): boolean {
       peer?.store === store && storedIndex >= table.votersIndex && storedIndex <= head.at.index
     );
   });
+}
+
+function isNonVoter({ self, view }: Replica): boolean {
+  return view.nonVoters?.has(self.member) === true;
 }

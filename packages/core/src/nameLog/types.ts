@@ -171,7 +171,7 @@ export interface NameLogStatus {
   readonly missing: readonly MemberId[];
   /** The number of decided entries that this replica has applied. */
   readonly index: number;
-  /** True once this node votes, or the table has enough voters without it. */
+  /** True once this node votes, or if it should not, or the table has enough voters without it. */
   readonly hasJoined: boolean;
   /** True once this leaving node is no longer a voter, and a majority of the voters has stored its removal. */
   readonly mayLeave: boolean;
