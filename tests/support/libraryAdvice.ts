@@ -21,9 +21,16 @@ const hostsOnly = new Set(
   ),
 );
 
+const peersOnly = new Set(['names-unverified', 'ranges-unknown']);
+
+function mayRaise(kind: Kind, code: string): boolean {
+  if (peersOnly.has(code)) return kind === 'peer';
+  return !hostsOnly.has(code) && (kind === 'replica' || !code.startsWith('names'));
+}
+
 function diagnosticsOf(kind: Kind, examples: object) {
   return Object.entries(examples as Examples)
-    .filter(([code]) => !hostsOnly.has(code) && (kind === 'replica' || !code.startsWith('names')))
+    .filter(([code]) => mayRaise(kind, code))
     .flatMap(([code, causes]) =>
       Object.entries(causes).flatMap(([cause, all]) =>
         // The agent adds `removal` only on a host.
