@@ -25,10 +25,11 @@ const config: KnipConfig = {
         // Started by bench/main.ts; the last three by hand, for figures in docs.
         'bench/{routes,main,bytes,churn,cluster,cni,crowd,docker,held,listing,liveMap,members,podman,replica,thousands,view,floor,weight}.ts',
         'bench/{checkpoints,guardianSets,zones,library,names,repair,replacements,simulator,unattended}.ts',
-        'bench/{dns,drain,durable,idleBySize,ipam,nameLog,ranges,scale,waits}.ts',
+        'bench/{dns,drain,durable,idleBySize,ipam,nameLog,ranges,scale,waits,workers}.ts',
         'bench/{flannel,rangeSizes,singleBlocks,slowNodes,throughput}.ts',
         'bench/{account,smallPool}.ts',
         'bench/account/probe.cjs',
+        'bench/ranges/workerHost.ts',
         'bench/spawner/entry.ts',
         'bench/dockerStart.ts',
         'bench/dockerStart/lookup.mjs',

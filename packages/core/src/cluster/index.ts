@@ -49,7 +49,6 @@ export {
   hasSynchronized,
   isCordoned,
   isDraining,
-  isEphemeral,
   minLastingMembers,
   redialMs,
   seemsAlive,

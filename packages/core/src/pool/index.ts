@@ -10,7 +10,6 @@ export { namedRangesIn, withNamedRanges } from './namedRanges.ts';
 export {
   checkPools,
   hasHostRanges,
-  hasLargeBlocks,
   poolWarnings,
   refuseDurableOnlyMigration,
 } from './pool.ts';

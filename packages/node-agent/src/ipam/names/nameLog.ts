@@ -65,7 +65,7 @@ interface PendingCall {
  * The default timeout of a call to the name log. It is longer than a change of leader takes, and shorter than the 10 s
  * for which the command line waits for the agent.
  */
-export const defaultWaitMs: number = 9_000;
+const defaultWaitMs = 9_000;
 /** The interval at which the log's timers and the calls' deadlines are checked. */
 const tickMs = 100;
 /** The interval between attempts at a failed write. */
