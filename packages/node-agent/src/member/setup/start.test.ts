@@ -83,7 +83,9 @@ it('a node dials only current members, and notifies a revoked member before it d
   expect([toldOut, cutOff]).toEqual([['Kd'], []]);
   vi.runAllTimers();
   vi.useRealTimers();
-  expect(peers).toEqual([[[{ member: 'Kb', dial: ['/at/Kb'] }], new Set(['Kc', 'Kd']), false]]);
+  expect(peers).toEqual([
+    [[{ member: 'Kb', dial: ['/at/Kb'], dialsBack: false }], new Set(['Kc', 'Kd']), false],
+  ]);
   expect(cutOff).toEqual(['Kd']);
 });
 
