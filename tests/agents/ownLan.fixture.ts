@@ -10,7 +10,6 @@ const founding = outcomeOf(await openRanges({ ...placeOf('peer'), pools: [pods] 
 const peer = must(
   await openRanges({ ...placeOf('peer'), pools: [`${pods},exclude=10.131.40.0/24`] }),
 );
-const lifting = outcomeOf(await peer.setPool(`${pods},exclude=default`));
 const other = must(await openRanges({ ...placeOf('other'), pools: ['pods=10.131.32.0/21'] }));
 const widening = outcomeOf(await other.setPool('pods=10.131.32.0/20'));
 const adding = outcomeOf(await other.setPool('more=10.131.40.0/21'));
@@ -26,6 +25,7 @@ const limited = must(
     pools: [`${widerPods},range=10.131.32.0-10.131.39.255`],
   }),
 );
+const lifting = outcomeOf(await limited.setPool(`${widerPods},range=default`));
 const editedPools = limited.agent.pools().map(({ prefix }) => prefix);
 
 const openSlice = (pool: string) => openRanges({ ...placeOf('slice'), pools: [pool] });

@@ -248,7 +248,7 @@ describe('hedgerow pool', () => {
     expect(await listed('small')).toMatchObject({ prefix: '10.97.0.0/22' });
   });
 
-  it('undoes a replaced list and routes into a LAN, and protects a former gateway', async () => {
+  it('adds to a list instead of replacing it, undoes routes into a LAN, and protects a former gateway', async () => {
     await addPool('edited=10.97.8.0/24,routes=none,gateway=10.97.8.99,exclude=10.97.8.8/30');
     await follow(await output('set', 'edited', 'exclude=10.97.8.16/30'), 'pool set');
     await follow(await output('set', 'edited', 'routes=default'), 'pool set');

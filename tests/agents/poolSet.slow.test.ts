@@ -31,7 +31,13 @@ interface Listed {
 it('a gateway and exclusions that are set on one node apply on the others', async () => {
   const token = await alder.init('default=10.76.0.0/22,block=28');
   await alder.start().untilReady();
-  const set = await alder.cli('pool', 'set', 'default', 'gateway=10.76.3.254');
+  const set = await alder.cli(
+    'pool',
+    'set',
+    'default',
+    'gateway=10.76.3.254',
+    'exclude-=10.76.0.1',
+  );
   expect(set).toMatchObject({ code: 0, stdout: expect.stringContaining('was 10.76.0.1') });
 
   await birch.join(token);

@@ -126,6 +126,6 @@ export interface ClusterViewMethods {
   poolTotals(): Promise<Result<readonly PoolTotals[]>>;
   /** Compares the allocations of all members. Raises the alarm `duplicate` for each duplicate that has a holder on this node. */
   findDuplicates(): Promise<Result<DuplicateReport>>;
-  /** Asks all members which addresses of these prefixes their containers have without an allocation. Call it before a pool gains them. Code: `bad-option`. */
+  /** Asks all members which addresses of these prefixes their containers have without an allocation. Code: `bad-option`. */
   findLiveAddresses(prefixes: readonly Cidr[]): Promise<Result<LiveAddressReport>>;
 }

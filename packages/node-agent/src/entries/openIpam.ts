@@ -65,8 +65,11 @@ function applyPools(
   const { agent } = running;
   return applyEditedPools(running, pools.map(withoutFallbackMark), {
     kind: durablePoolKind,
-    check: async (spec) =>
-      withPublicCode(await checkSetPool(running, durablePoolKind, spec, signal), 'cannot-start'),
+    check: async (spec, earlier) =>
+      withPublicCode(
+        await checkSetPool(running, durablePoolKind, spec, earlier, signal),
+        'cannot-start',
+      ),
     setPool: async (spec) =>
       withPublicCode(await setPool(running, durablePoolKind, spec, signal), 'cannot-start'),
     catchUp: () => agent.findDurable({ name: agent.member, allowStale: true, signal }),

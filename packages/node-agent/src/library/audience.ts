@@ -20,6 +20,7 @@ export const callAdvice: AdviceTexts = {
   slowHandshake: 'Check the network to that host.',
   joinElsewhere:
     'If the hosts in the invitation are off, set `peers` to the address of one that runs, or call invite() on it.',
+  otherAllocator: 'stop these containers',
   explainReserved(pool, block, reason) {
     const set = (setting: string): string => `call setPool('${pool.name}=PREFIX,${setting}')`;
     const addStatic = `${set('static=ADDRESS')}, repeating the pool's other \`static\` properties`;
@@ -35,6 +36,7 @@ export const callAdvice: AdviceTexts = {
   },
   addPool: (spec) => `call setPool('${spec}')`,
   changePool: (pool, prefix, settings) => `call setPool('${pool}=${prefix},${settings.join(',')}')`,
+  disable: (pool, prefix) => `call setPool('${pool}=${prefix},disabled=true')`,
   grow: (pool, prefix) => `call setPool('${pool}=${prefix}')`,
   forget: (member) => `call remove('${member}')`,
   forgetMajority: (members) =>

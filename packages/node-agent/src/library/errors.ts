@@ -9,7 +9,7 @@ export const errorCodes: Readonly<Record<IpamErrorCode, readonly string[]>> = {
   'bad-name': [],
   'bad-value': [],
   'bad-request': ['two-in-one-pool'],
-  'bad-pool': ['pools-overlap', 'ownerless', 'live-addresses'],
+  'bad-pool': ['pools-overlap', 'ownerless', 'live-addresses', 'unsafe-pool'],
   'bad-file': [],
   'unknown-pool': [],
   outside: [],

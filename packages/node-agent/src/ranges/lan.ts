@@ -11,10 +11,10 @@ import {
 import { bookPool, withheldSpans } from '@hedgerow/core/internal/book';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { prefixesOf } from '@hedgerow/core/internal/spans';
+import type { PoolStep } from '../member/addresses/poolStep.ts';
 import { checkCanListInterfaces } from '../member/machine/host.ts';
 import { lanAddresses, routersOf } from '../member/machine/interfaces.ts';
 import { hostPrefix, validAddresses } from '../support/addresses.ts';
-import { poolAfter } from './pools.ts';
 
 /** Addresses of this host's LAN that a peer could get without asking for them. */
 interface Exposure {
@@ -41,24 +41,17 @@ export function checkClusterAvoidsLan(pools: readonly Pool[]): Result<void> {
   );
 }
 
-/** Refuses a `setPool` that would expose more of the LAN than the pool does now. `defined` is the parsed `spec`. Code: `bad-pool`. */
-export function checkChangeAvoidsLan(
-  current: Pool | undefined,
-  defined: Pool,
-  spec: string,
-): Result<void> {
-  const adviseExclusion = (_: Pool, exposures: readonly Exposure[]): string =>
-    `Append "${exclusions('exclude+=', exposures)}" to its definition.`;
-  if (current === undefined) return checkPools([defined], adviseExclusion);
-  const changed = poolAfter(current, defined, spec);
-  const earlier = exposuresOf(current).map(cidrOf);
-  const exposures = exposuresOf(changed).filter((each) => !earlier.includes(cidrOf(each)));
-  if (exposures.length === 0) return ok(undefined);
+/** Describes what a step would expose of the LAN, beyond what the pool does now. */
+export function lanProblem({ before, after }: PoolStep): string | undefined {
+  if (after.durable) return undefined;
+  const earlier = before === undefined ? [] : exposuresOf(before).map(cidrOf);
+  const exposures = exposuresOf(after).filter((each) => !earlier.includes(cidrOf(each)));
+  if (exposures.length === 0) return undefined;
   const advice =
-    changed.prefix === current.prefix
-      ? adviseExclusion(changed, exposures)
+    before === undefined || before.prefix === after.prefix
+      ? `Append "${exclusions('exclude+=', exposures)}" to its definition.`
       : 'Add a pool with another name instead of widening this one.';
-  return refuseExposures(changed, exposures, advice);
+  return exposuresText(after, exposures, advice);
 }
 
 function checkPools(
@@ -67,7 +60,8 @@ function checkPools(
 ): Result<void> {
   for (const pool of pools) {
     const exposures = exposuresOf(pool);
-    if (exposures.length > 0) return refuseExposures(pool, exposures, advise(pool, exposures));
+    if (exposures.length > 0)
+      return refuse('bad-pool', exposuresText(pool, exposures, advise(pool, exposures)));
   }
   return ok(undefined);
 }
@@ -111,11 +105,7 @@ function blocksAround({ blockLength }: Pool, areas: readonly Prefix[]): readonly
   return areas.map((each) => enclosingPrefix(each, Math.min(each.length, blockLength)));
 }
 
-function refuseExposures(
-  pool: Pool,
-  exposures: readonly Exposure[],
-  advice: string,
-): Result<never> {
+function exposuresText(pool: Pool, exposures: readonly Exposure[], advice: string): string {
   const { name, prefix } = pool;
   const lostBlocks = blocksAround(
     pool,
@@ -124,8 +114,5 @@ function refuseExposures(
   const hasOtherBlocks = subtract(prefixOf(prefix), lostBlocks).length > 0;
   const step = hasOtherBlocks ? advice : 'Use a pool with other addresses.';
   const devices = [...new Set(exposures.map(({ device }) => device))];
-  return refuse(
-    'bad-pool',
-    `Pool ${name} (${prefix}) contains ${exposures.map(cidrOf).join(' and ')}, in use on this host's ${devices.join(' and ')} by the host, its routers or its LAN. A peer could get those addresses as its range. ${step}`,
-  );
+  return `Pool ${name} (${prefix}) contains ${exposures.map(cidrOf).join(' and ')}, in use on this host's ${devices.join(' and ')} by the host, its routers or its LAN. A peer could get those addresses as its range. ${step}`;
 }

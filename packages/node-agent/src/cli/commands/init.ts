@@ -94,9 +94,13 @@ export async function foundCluster(
   const { checkBeforeInit, skipsLiveAddressCheck } = await import(
     '../../containers/commands/earlierCluster.ts'
   );
-  const { checkFirstPoolsUnused } = await import('../../containers/commands/liveAddresses.ts');
+  const { checkFirstPoolsAvoidLan, checkFirstPoolsUnused } = await import(
+    '../../containers/commands/firstPools.ts'
+  );
   const precheck = checkBeforeInit(context, pools.value);
   if (!precheck.ok) return precheck;
+  const lanCheck = checkFirstPoolsAvoidLan(pools.value);
+  if (!lanCheck.ok) return lanCheck;
   const isUnchecked = migrating || skipsLiveAddressCheck(context);
   const liveCheck = isUnchecked ? ok([]) : await checkFirstPoolsUnused(pools.value);
   if (!liveCheck.ok) return liveCheck;

@@ -4,7 +4,7 @@
  * A pool can neither be removed nor shrink, but an earlier declaration must still be accepted, because tools roll back to it.
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { covers, formatPrefix, mergePrefixes, prefixOf, subtract } from '@hedgerow/core/address';
+import { covers, formatPrefix, prefixOf, subtract } from '@hedgerow/core/address';
 import {
   checkPools,
   type Pool,
@@ -159,15 +159,28 @@ function prefixProblem(current: ExistingPool, pool: Pool): string | undefined {
 }
 
 function changesOf(pool: Pool, before: Partial<Pool>, current: ExistingPool): readonly string[] {
-  const dropped = (before.exclude ?? []).map(prefixOf);
-  const keptExclusions = current.exclude.flatMap((prefix) => subtract(prefixOf(prefix), dropped));
-  const exclude = mergePrefixes([...keptExclusions, ...(pool.exclude ?? []).map(prefixOf)]).map(
-    formatPrefix,
-  );
-  const wanted = { ...pool, exclude: exclude.length === 0 ? undefined : exclude };
   return poolProperties.flatMap(({ key, field, format }) => {
-    const value = wanted[field];
+    if (field === 'exclude') return exclusionChanges(pool, before, current);
+    const value = pool[field];
     if (value !== undefined) return format(value).map((text) => `${key}=${text}`);
     return before[field] === undefined ? [] : [`${key}=default`];
   });
+}
+
+/** Ends only the exclusions that the declaration has dropped, as far as the pool still has them. */
+function exclusionChanges(
+  { exclude: declared = [] }: Pool,
+  before: Partial<Pool>,
+  current: ExistingPool,
+): readonly string[] {
+  const dropped = (before.exclude ?? []).flatMap((each) =>
+    subtract(prefixOf(each), declared.map(prefixOf)),
+  );
+  const ended = current.exclude
+    .map(prefixOf)
+    .flatMap((each) => subtract(each, subtract(each, dropped)));
+  return [
+    ...ended.map((each) => `exclude-=${formatPrefix(each)}`),
+    ...declared.map((each) => `exclude+=${each}`),
+  ];
 }

@@ -5,19 +5,16 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { rangeWarnings } from '@hedgerow/core/internal/book';
 import type { NetworkId, Signer } from '@hedgerow/core/internal/crypto';
-import { signAddition, signProperties } from '@hedgerow/core/internal/entries';
+import { signAddition } from '@hedgerow/core/internal/entries';
 import { type Pool, poolWarnings } from '@hedgerow/core/internal/pool';
 import { callAgent } from '../../api/index.ts';
 import { waitFor } from '../../cli/agentCalls.ts';
 import { publishEntries } from '../../cli/authority.ts';
 import { parsePools } from '../../cli/commands/init.ts';
 import { addedPrefixPools, growPool } from '../../cli/commands/poolSpace.ts';
+import { changePoolAs } from '../../cli/commands/pools.ts';
 import { installFile } from '../../cli/installFile.ts';
 import { ignoresLiveAddresses } from '../../containers/commands/earlierCluster.ts';
-import {
-  checkAddedPoolUnused,
-  checkGrowthUnused,
-} from '../../containers/commands/liveAddresses.ts';
 import { hostWarnings } from '../../containers/commands/poolWarnings.ts';
 import type { NodeAlarm } from '../../contract/status.ts';
 import { loadAuthorityKey, signerOf } from '../../member/identity/keys/index.ts';
@@ -265,11 +262,11 @@ async function changePool(
   const plan = await callAgent(config.run, 'GET /v1/pools/change', query);
   if (!plan.ok) return plan;
   if (signer === undefined) return refuseMissingKey(manager, `change pool ${pool.name}`);
-  const published = await publishEntries(config, [signProperties(signer, plan.value.change)]);
-  if (!published.ok) return published;
+  const changed = await changePoolAs(config, signer, pool.name, changes);
+  if (!changed.ok) return changed;
   manager.log.info({}, `changed pool ${pool.name}: ${changes.join(', ')}`);
-  for (const warning of plan.value.warnings) manager.log.warn({}, warning);
-  return published;
+  for (const warning of changed.value.warnings) manager.log.warn({}, warning);
+  return changed;
 }
 
 async function addPool(
@@ -280,7 +277,9 @@ async function addPool(
   if (signer === undefined) return refuseMissingKey(manager, `add pool ${pool.name}`);
   const { context, client, log } = manager;
   const query = { pool: spec, writer: signer.member };
-  const fetchPlan = () => callAgent(context.config.run, 'GET /v1/pools/addition', query);
+  // The search for live addresses comes last, because only Kubernetes can name a pod.
+  const fetchPlan = () =>
+    callAgent(context.config.run, 'GET /v1/pools/addition', { ...query, live: 'ignore' });
   const plan = await fetchPlan();
   if (!plan.ok) return plan;
   if (!plan.value.isAsked) {
@@ -295,10 +294,12 @@ async function addPool(
     const pods = isUnchecked ? ok([]) : await readPodAddresses(client);
     const podCheck = pods.ok ? await checkNoPodInPools(pods.value, [pool]) : pods;
     if (!podCheck.ok) return podCheck;
-    const liveCheck = isUnchecked ? ok([]) : await checkAddedPoolUnused(context.config.run, pool);
-    if (!liveCheck.ok) return liveCheck;
+    const searched = isUnchecked
+      ? plan
+      : await callAgent(context.config.run, 'GET /v1/pools/addition', query);
+    if (!searched.ok) return searched;
     for (const warning of [
-      ...liveCheck.value,
+      ...(searched.value.warnings ?? []),
       ...poolWarnings([pool]),
       ...rangeWarnings(pool),
       ...(await hostWarnings([pool], false)),
@@ -327,7 +328,10 @@ async function widenPool(
   if (signer === undefined) return refuseMissingKey(manager, `grow pool ${pool.name}`);
   const { context, client, log } = manager;
   const query = { pool: pool.name, prefix: pool.prefix, writer: signer.member };
-  const plan = await callAgent(context.config.run, 'GET /v1/pools/growth', query);
+  const plan = await callAgent(context.config.run, 'GET /v1/pools/growth', {
+    ...query,
+    live: 'ignore',
+  });
   if (!plan.ok) return plan;
   if (!plan.value.isAsked) {
     const added = addedPrefixPools(plan.value);
@@ -344,15 +348,11 @@ async function widenPool(
     const pods = isUnchecked ? ok([]) : await readPodAddresses(client);
     const podOverlapCheck = pods.ok ? await checkNoPodInPools(pods.value, added) : pods;
     if (!podOverlapCheck.ok) return podOverlapCheck;
-    const liveCheck = isUnchecked
-      ? ok([])
-      : await checkGrowthUnused(context.config.run, plan.value);
-    if (!liveCheck.ok) return liveCheck;
-    for (const warning of [
-      ...liveCheck.value,
-      ...(await hostWarnings(added)),
-      ...plan.value.warnings,
-    ])
+    const searched = isUnchecked
+      ? plan
+      : await callAgent(context.config.run, 'GET /v1/pools/growth', query);
+    if (!searched.ok) return searched;
+    for (const warning of [...(await hostWarnings(added)), ...searched.value.warnings])
       log.warn({}, warning);
   }
   const grown = await growPool(context.config, signer, plan.value, poolAdditionTimeoutMs);

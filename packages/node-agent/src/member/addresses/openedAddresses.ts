@@ -1,91 +1,135 @@
-/** Refuses a new, wider or changed pool that would allocate an address which a container of another allocator has. */
+/** Refuses a new, wider or changed pool that would give away an address which a container has, as an allocation or as the gateway. */
 import { must, ok, type Result, refuse } from '@hedgerow/core';
 import {
+  type Address,
   contains,
+  formatAddress,
   formatPrefix,
   type Prefix,
   parseAddress,
   prefixOf,
 } from '@hedgerow/core/address';
 import { bookPool, withheldSpans } from '@hedgerow/core/internal/book';
-import { addedPrefixes } from '@hedgerow/core/internal/entries';
 import { subtractPrefixes } from '@hedgerow/core/internal/fence';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { prefixesOf } from '@hedgerow/core/internal/spans';
-import type { Agent } from '../../contract/agent.ts';
-import type { LiveAddressReport } from '../../contract/clusterView.ts';
-import type { AdditionPlan, GrowthPlan, PoolPlan } from '../../contract/pools.ts';
 import { formatList, nameOrId } from '../../support/text.ts';
-import { isAllocatable, poolAfterAddition } from '../machine/poolAddresses.ts';
+import { isAllocatable } from '../machine/poolAddresses.ts';
 import { isInMigration } from '../status/unavailable.ts';
+import type { AdviceTexts } from '../wording/advice.ts';
 import type { QueryParts } from './addressQueries.ts';
 import { findLiveAddresses } from './liveAddresses.ts';
+import { hasExclusion, isAutomatic, movedGateway, type PoolStep } from './poolStep.ts';
 
-const maxListed = 8;
+/** An address that a container has without an allocation. */
+interface Found {
+  readonly address: Address;
+  readonly holder: string;
+}
 
-/** Asks the hosts that this member reaches, if the change ends an exclusion, widens a range or enables the pool. Code: `live-addresses`. */
+/** The addresses that a search found, and the machines that it could not inspect fully, each with the reason. */
+interface Search {
+  readonly found: readonly Found[];
+  readonly unchecked: readonly string[];
+}
+
+const [maxListedAddresses, maxListedHosts] = [8, 5];
+
+/**
+ * Asks the hosts that this member reaches, unless the step opens no address. Returns warnings about the other hosts. Code:
+ * `live-addresses`.
+ */
 export async function checkOpenedUnused(
   parts: QueryParts,
-  { change }: PoolPlan,
-): Promise<Result<unknown>> {
-  const { pools } = parts.env.replica;
-  const before = pools.current.get(change.pool);
-  if (before === undefined || before.durable) return ok(undefined);
-  const after = pools.preview(before, change.properties);
+  step: PoolStep,
+): Promise<Result<readonly string[]>> {
+  const prefixes = searchedPrefixes(step);
+  if (prefixes.length === 0) return ok([]);
+  const report = await findLiveAddresses(parts, prefixes.map(formatPrefix));
+  if (!report.ok) return report;
+  const fence = parts.shell.state.fences.get(step.after.name);
+  const found = report.value.addresses
+    .map(({ address, namespace, node }) => ({
+      address: must(parseAddress(address)),
+      holder: `${namespace} on ${nameOrId(node)}`,
+    }))
+    .filter(({ address }) => !isInMigration(fence, address));
+  const unchecked = report.value.unchecked.map(
+    ({ node, reason }) => `${nameOrId(node)} (${reason})`,
+  );
+  return judgeSearch([step], { found, unchecked }, parts.audience.advice);
+}
+
+/** Refuses the first step that opens a found address. Returns warnings about the unchecked machines. Code: `live-addresses`. */
+export function judgeSearch(
+  steps: readonly PoolStep[],
+  { found, unchecked }: Search,
+  advice: AdviceTexts,
+): Result<readonly string[]> {
+  for (const step of steps) {
+    const problem = allocationProblem(step, found, advice) ?? gatewayProblem(step, found);
+    if (problem !== undefined) return refuse('live-addresses', `${problem} Nothing was changed.`);
+  }
+  if (unchecked.length === 0) return ok([]);
+  return ok([
+    `Cannot check that no container has one of the new addresses on ${formatList(unchecked, maxListedHosts)}.`,
+  ]);
+}
+
+function searchedPrefixes(step: PoolStep): readonly Prefix[] {
+  const { before, after } = step;
+  if (after.durable) return [];
+  const whole = [prefixOf(after.prefix)];
+  if (before?.prefix !== after.prefix)
+    return after.disabled ? [] : subtractPrefixes(whole, before ? [prefixOf(before.prefix)] : []);
   const opened = subtractPrefixes(withheldPrefixes(before), withheldPrefixes(after));
-  if (opened.length === 0) return ok(undefined);
-  const report = await findLiveAddresses(parts, [after.prefix]);
-  if (!report.ok) return report;
-  const fence = parts.shell.state.fences.get(after.name);
-  const used = report.value.addresses.filter((each) => {
-    const address = must(parseAddress(each.address));
-    const isOpened = opened.some((prefix) => contains(prefix, address));
-    return isOpened && isAllocatable(after, address) && !isInMigration(fence, address);
-  });
-  const [first] = used;
-  if (first === undefined) return ok(undefined);
-  const exclude = `first exclude their addresses, as with exclude+=${first.address}, and keep them excluded`;
-  return refuseUsed(after, used, exclude);
+  return opened.length > 0 || movedGateway(step) ? whole : [];
 }
 
-/** Asks the hosts that the agent reaches about the addresses that a new or wider pool gains. Code: `live-addresses`. */
-export async function checkAddedUnused(
-  agent: Agent,
-  plan: AdditionPlan | GrowthPlan,
-): Promise<Result<void>> {
-  const pool = poolAfterAddition(plan);
-  if (pool.durable || pool.disabled) return ok(undefined);
-  const report = await agent.findLiveAddresses(addedPrefixes(plan.addition).map(formatPrefix));
-  if (!report.ok) return report;
-  const used = report.value.addresses.filter(({ address }) =>
-    isAllocatable(pool, must(parseAddress(address))),
-  );
-  const [first] = used;
-  if (first === undefined) return ok(undefined);
-  const alternative =
-    'after' in plan
-      ? 'add another pool instead'
-      : `exclude their addresses, as with exclude=${first.address}`;
-  return refuseUsed(pool, used, alternative);
-}
-
-function refuseUsed(
-  pool: Pool,
-  used: LiveAddressReport['addresses'],
-  alternative: string,
-): Result<never> {
-  const texts = used.map(
-    ({ address, namespace, node }) => `${address} (${namespace} on ${nameOrId(node)})`,
-  );
-  return refuse(
-    'live-addresses',
-    `Containers already have addresses that pool ${pool.name} (${pool.prefix}) would allocate again: ${formatList(texts, maxListed)}. Stop these containers, or ${alternative}. Nothing was changed.`,
-  );
-}
-
-/** The addresses that the pool does not allocate automatically. */
+/** The prefixes that the pool's settings keep from automatic allocation. */
 function withheldPrefixes(pool: Pool): readonly Prefix[] {
-  if (pool.disabled) return [prefixOf(pool.prefix)];
   const layout = bookPool(pool);
   return [...(layout.excluded ?? []), ...withheldSpans(layout).flatMap(prefixesOf)];
+}
+
+function opens({ before, after }: PoolStep, address: Address): boolean {
+  if (before !== undefined && contains(prefixOf(before.prefix), address))
+    return isAutomatic(after, address) && !isAutomatic(before, address);
+  return !after.disabled && isAllocatable(after, address);
+}
+
+function allocationProblem(
+  step: PoolStep,
+  found: readonly Found[],
+  advice: AdviceTexts,
+): string | undefined {
+  const used = found.filter(({ address }) => opens(step, address));
+  if (used.length === 0) return undefined;
+  const { name, prefix } = step.after;
+  const texts = used.map(({ address, holder }) => `${formatAddress(address)} (${holder})`);
+  return `Containers already have addresses that pool ${name} (${prefix}) would allocate again: ${formatList(texts, maxListedAddresses)}. ${remedy(step, used, advice)}`;
+}
+
+function remedy({ before, after }: PoolStep, used: readonly Found[], advice: AdviceTexts): string {
+  const addresses = [...new Set(used.map(({ address }) => formatAddress(address)))];
+  const items = addresses.length > maxListedAddresses ? ['FIRST-LAST'] : addresses;
+  if (before === undefined)
+    return `Append "${items.map((each) => `,exclude=${each}`).join('')}" to the pool, or ${advice.otherAllocator}.`;
+  // A pool can exclude an address only once it contains it.
+  if (before.prefix !== after.prefix)
+    return `Stop these containers, or ${advice.disable(before.name, before.prefix)}, grow the pool, exclude their addresses, and enable it again.`;
+  return `Stop these containers, or keep their addresses excluded with ${items.map((each) => `exclude+=${each}`).join(' ')}.`;
+}
+
+/** Hosts put the gateway of a routed pool on their bridges. On a LAN, or at an excluded address, a container may be the router. */
+function gatewayProblem(step: PoolStep, found: readonly Found[]): string | undefined {
+  const { after } = step;
+  const gateway = movedGateway(step);
+  if (gateway === undefined || after.routes === 'none' || hasExclusion(after, gateway))
+    return undefined;
+  const user = found.find(({ address }) => address.value === gateway.value);
+  return (
+    user &&
+    `${formatAddress(gateway)} cannot become the gateway of pool ${after.name}, because a container has it (${user.holder}). Stop that container, or choose another address.`
+  );
 }

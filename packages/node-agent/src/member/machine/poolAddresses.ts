@@ -20,7 +20,6 @@ import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { hostPrefixes, type MemberBody } from '@hedgerow/core/internal/entries';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { withoutRangeGateways } from '@hedgerow/core/internal/ranges';
-import type { AdditionPlan, GrowthPlan } from '../../contract/pools.ts';
 import { hostPrefix, validAddresses } from '../../support/addresses.ts';
 
 /** The host addresses that other members announce, by member. */
@@ -53,19 +52,6 @@ export function announcedAddressesInPool(
   return prefixesInPool.length === 0
     ? []
     : noMoreThan(mergePrefixes(prefixesInPool), sizeNumber(poolPrefix) / 2);
-}
-
-/** Returns a planned pool with the settings that apply to the addresses that it gains. */
-export function poolAfterAddition(plan: AdditionPlan | GrowthPlan): Pool {
-  if (!('after' in plan)) return plan.addition.pool;
-  const { gateway, range, disabled, durable } = plan.after;
-  return {
-    ...plan.addition.pool,
-    ...(gateway && { gateway }),
-    ...(range && { range }),
-    ...(disabled && { disabled }),
-    ...(durable && { durable }),
-  };
 }
 
 /** True if the pool's settings allow allocating this address to a container. */

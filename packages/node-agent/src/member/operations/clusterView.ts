@@ -69,7 +69,11 @@ export function clusterViewMethods(
   };
 }
 
-async function showOnOwner(parts: QueryParts, text: string): Promise<Result<ClusterAddressDetail>> {
+/** See `Agent.showClusterAddress`. */
+export async function showOnOwner(
+  parts: QueryParts,
+  text: string,
+): Promise<Result<ClusterAddressDetail>> {
   const located = locateAddress(parts, text);
   if (located.ok && located.value.pool?.durable)
     return durablePoolViews(parts).showConfirmed(located.value.pool, located.value.address);

@@ -12,10 +12,10 @@ import type {
   PreparedPoolChange,
 } from '../../contract/pools.ts';
 import { checkStrictOptions, optional, required } from '../../support/options.ts';
-import { checkOpenedUnused } from '../addresses/openedAddresses.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { MethodContext } from './guard.ts';
 import { revokedSelfMessage } from './members.ts';
+import { checkPlan } from './poolCheck.ts';
 import { proposerOf, runPolls } from './poolPolls.ts';
 import { planPoolChange, poolReport } from './pools.ts';
 import { checkHasPoolVoter } from './poolVoters.ts';
@@ -77,8 +77,7 @@ async function prepareChange(
   if (!preview.ok && !isSame(preview)) return preview;
   const voterCheck = checkHasPoolVoter(parts);
   if (!voterCheck.ok) return voterCheck;
-  const unused =
-    preview.ok && !request.isRetry ? await checkOpenedUnused(parts, preview.value) : ok(undefined);
+  const unused = preview.ok && !request.isRetry ? await checkPlan(parts, preview.value) : ok([]);
   if (!unused.ok) return unused;
   const fields = splitSettings(changes).map(({ key }) => findSetting(key)?.field);
   const properties = propertyNames.filter((each) => fields.includes(each));
@@ -101,8 +100,10 @@ async function prepareChange(
   if (!plan.ok && (!isSame(plan) || Object.keys(values).length === 0)) return plan;
   const { network } = parts.state.store.identity;
   const change = { network, pool: name, sequence: ballot.value, properties: values };
+  const effect = plan.ok ? plan.value : withoutEffect(parts, name);
   return ok({
-    ...(plan.ok ? plan.value : withoutEffect(parts, name)),
+    ...effect,
+    warnings: [...effect.warnings, ...unused.value.map((each) => `warning: ${each}`)],
     change,
     attempt: scope.attempt,
   });

@@ -27,7 +27,7 @@ async function started(): Promise<Agent> {
 beforeAll(async () => {
   home = mkdtempSync(join(tmpdir(), 'hg-pools-'));
   mkdirSync(join(home, 'run'));
-  const pools = ['default=10.244.0.0/20', 'lan=192.0.2.0/24,block=28,exclude=192.0.2.0/28'];
+  const pools = ['default=10.244.0.0/20', 'lan=10.19.2.0/24,block=28,exclude=10.19.2.0/28'];
   const made = must(
     initCluster({
       stateDir: join(home, 'state'),
@@ -61,13 +61,13 @@ function told(name: string): Pool {
 
 it.each<[string, string, string, RegExp]>([
   ['lann', 'routes=none', 'unknown-pool', /"lann"\. Did you mean "lan"\? There are: default, lan/],
-  ['lan', 'gatway=192.0.2.9', 'bad-pool', /property "gatway"\. Did you mean "gateway"\?/],
+  ['lan', 'gatway=10.19.2.9', 'bad-pool', /property "gatway"\. Did you mean "gateway"\?/],
   ['lan', 'gateway', 'bad-pool', /"gateway" is not KEY=VALUE/],
   ['lan', 'block=26', 'bad-pool', /block cannot change/],
   ['lan', 'rest=2d', 'bad-pool', /0s and 24h/],
-  ['lan', 'exclude=192.0.2.0/28', 'same', /already has these/],
-  ['lan', 'exclude=default', 'ownerless', /192\.0\.2\.0\/28 was excluded when .* no host owns it/],
-  ['lan', 'exclude=192.0.2.0/29', 'ownerless', /192\.0\.2\.8\/29 .* exclude\+=192\.0\.2\.8\/29/],
+  ['lan', 'exclude=10.19.2.0/28', 'same', /already has these/],
+  ['lan', 'exclude=default', 'ownerless', /10\.19\.2\.0\/28 was excluded when .* no host owns it/],
+  ['lan', 'exclude=10.19.2.0/29', 'ownerless', /10\.19\.2\.8\/29 .* exclude\+=10\.19\.2\.8\/29/],
 ])(
   'changing the pool %s with "%s" is refused with the code %s, and nothing changes',
   (pool, text, code, message) => {
@@ -92,10 +92,10 @@ it('a key that is not an authority cannot change a pool', () => {
 
 it('a newly excluded address stays with its container, is not allocated again, and is still excluded after a restart', async () => {
   const { address } = must(await agent.allocate({ pool: 'default', attachment: 'a' }));
-  const planned = must(plan('default', `exclude=${address}`, 'gateway=10.244.0.99'));
+  const changes = [`exclude+=${address}`, 'gateway=10.244.0.99', 'exclude-=10.244.0.1'];
+  const planned = must(plan('default', ...changes));
   expect(planned.after.kept).toMatchObject([{ address, container: 'a' }]);
-  expect(planned.warnings).toEqual([expect.stringContaining('10.244.0.1 was the gateway')]);
-  change('default', `exclude=${address}`, 'gateway=10.244.0.99', 'rest=0s');
+  change('default', ...changes, 'rest=0s');
   expect(told('default')).toMatchObject({
     exclude: [`${address}/32`],
     gateway: '10.244.0.99',
@@ -125,15 +125,15 @@ it('the default quota is reported as waived only in a small pool', () => {
 });
 
 it("a plan that replaces a pool's range warns of the dropped addresses, and says how to restore them", () => {
-  change('lan', 'range=192.0.2.100-192.0.2.199');
+  change('lan', 'range=10.19.2.100-10.19.2.199');
   const dropped = (text: string) =>
     must(plan('lan', text)).warnings.filter((each) => each.includes('replaced'));
-  expect(dropped('range=192.0.2.150-192.0.2.220')).toEqual([
+  expect(dropped('range=10.19.2.150-10.19.2.220')).toEqual([
     expect.stringMatching(
-      /: 192.0.2.100-192.0.2.149\. .* set lan range\+=192.0.2.100-192.0.2.149$/,
+      /: 10.19.2.100-10.19.2.149\. .* set lan range\+=10.19.2.100-10.19.2.149$/,
     ),
   ]);
-  for (const text of ['range=192.0.2.90-220', 'range-=192.0.2.100', 'range=default'])
+  for (const text of ['range=10.19.2.90-220', 'range-=10.19.2.100', 'range=default'])
     expect(dropped(text)).toEqual([]);
   change('lan', 'range=default');
 });

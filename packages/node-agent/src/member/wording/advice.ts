@@ -11,9 +11,12 @@ export interface AdviceTexts {
   readonly slowHandshake: string;
   /** For a join that no member answered. */
   readonly joinElsewhere: string;
+  /** For containers that have addresses of a new pool. */
+  readonly otherAllocator: string;
   readonly explainReserved: typeof explainReserved;
   addPool(spec: string): string;
   changePool(pool: string, prefix: string, settings: readonly string[]): string;
+  disable(pool: string, prefix: string): string;
   grow(pool: string, prefix: string): string;
   forget(member: string): string;
   /** For lost members without which the others have no quorum. */
@@ -31,9 +34,11 @@ export const commandAdvice: AdviceTexts = {
   slowHandshake: 'Run "hedgerow doctor" on that host.',
   joinElsewhere:
     'If the hosts in the token are permanently off, create a new token on a running operator.',
+  otherAllocator: 'pass --migrating to take them over from their allocator',
   explainReserved,
   addPool: (spec) => `run "hedgerow pool add ${spec}"`,
   changePool: (pool, _, settings) => `run "hedgerow pool set ${pool} ${settings.join(' ')}"`,
+  disable: (pool) => `run "hedgerow pool disable ${pool}"`,
   grow: (pool, prefix) => `run "hedgerow pool grow ${pool} ${prefix}"`,
   forget: (member) => `run "hedgerow forget ${member}"`,
   forgetMajority: () => 'follow the steps of "hedgerow doctor"',
