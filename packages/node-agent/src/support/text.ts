@@ -51,7 +51,7 @@ export function roundedDurationText(ms: number): string {
 
 /** The word as a shell takes it: in single quotes if it has a character that a shell would interpret. */
 export function shellQuote(word: string): string {
-  return /^[\w./:@=-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
+  return /^[\w./:@=+,-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }
 
 /**

@@ -64,6 +64,8 @@ export interface LocalNode {
   /** The pools that the cluster was created with. The agent must be stopped. If the database is damaged, the run directory supplies them. */
   genesisPools(): Result<readonly Pool[]>;
   pools(): Promise<Result<readonly PoolReport[]>>;
+  /** True if these `KEY=VALUE` settings would not change the pool. */
+  hasPoolSettings(pool: string, settings: readonly string[]): Promise<Result<boolean>>;
   clusterId(): Promise<Result<string>>;
   /** The number of other members. Undefined if the agent does not answer. */
   peerCount(): Promise<number | undefined>;

@@ -106,7 +106,7 @@ export function planMembership(
     if (!markCheck.ok) return markCheck;
   }
   const notices = initOptions
-    .filter(({ key }) => flags[key] !== undefined)
+    .filter(({ key }) => key !== 'pool' && flags[key] !== undefined)
     .map(({ key }) => `warning: --${key} applies only to a new cluster, so it has no effect now`);
   const mustJoin = token !== undefined && facts.state !== 'member';
   const step: Step = {

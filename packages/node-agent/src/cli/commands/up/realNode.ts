@@ -67,6 +67,7 @@ export function realNode(
     },
     genesisPools: () => genesisPools(config),
     pools: () => withRetry(() => callAgent(run, 'GET /v1/pools')),
+    hasPoolSettings: (pool, settings) => withRetry(() => hasPoolSettings(run, pool, settings)),
     async clusterId() {
       const status = await withRetry(() => callAgent(run, 'GET /v1/status'));
       return status.ok ? ok(status.value.network) : status;
@@ -114,6 +115,24 @@ async function lastMember({ state, run }: Config): Promise<Result<LocalMember | 
   const node = await callAgent(run, 'GET /v1/status');
   if (!node.ok) return findStoredMember({ stateDir: state, runDir: run, replaceableEnds: [] });
   return ok({ ...node.value, end: removalAlarmCode(node.value) });
+}
+
+/** Plans the change, which needs only the id of an authority. */
+async function hasPoolSettings(
+  run: string,
+  pool: string,
+  settings: readonly string[],
+): Promise<Result<boolean>> {
+  const report = await callAgent(run, 'GET /v1/authorities');
+  if (!report.ok) return report;
+  const writer = report.value.authorities[0]?.key ?? '';
+  const plan = await callAgent(run, 'GET /v1/pools/change', {
+    pool,
+    set: settings.join('\n'),
+    writer,
+  });
+  if (plan.ok) return ok(false);
+  return plan.error.code === 'agent-down' ? plan : ok(plan.error.code === 'same');
 }
 
 function genesisPools({ state: stateDir, run }: Config): Result<readonly Pool[]> {

@@ -36,7 +36,7 @@ export interface UpRequest {
   readonly ephemeral?: boolean | undefined;
   /** How long to retry a join. */
   readonly waitMs: number;
-  /** The pools of a new cluster, as the user wrote them. */
+  /** The pools of the cluster, as the user wrote them. */
   readonly pools: readonly string[];
   /** The values of all flags, by their names in camel case. */
   readonly flags: Readonly<Record<string, unknown>>;

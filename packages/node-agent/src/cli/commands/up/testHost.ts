@@ -1,8 +1,9 @@
 /** A `Host` in memory, with Docker, Podman, containerd, Nomad and systemd. A test can kill the command before any change. */
 
 import { basename, dirname } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { must, ok, type Result, refuse } from '@hedgerow/core';
-import type { Pool } from '@hedgerow/core/internal/pool';
+import { type Pool, parseProperties, withProperties } from '@hedgerow/core/internal/pool';
 import type { PoolReport } from '../../../contract/pools.ts';
 import type { StoredMember } from '../../../member/setup/storedMember.ts';
 import { scriptFile } from '../../../network/index.ts';
@@ -94,6 +95,14 @@ export class FakeHost implements Host {
     genesisPools: () =>
       this.state.agent ? refuse('storage-busy', 'Locked.') : ok(this.state.pools),
     pools: async () => this.ask(this.state.pools as unknown as PoolReport[]),
+    hasPoolSettings: async (name, settings) =>
+      this.ask(
+        this.state.pools
+          .filter((pool) => pool.name === name)
+          .every((pool) =>
+            isDeepStrictEqual(pool, withProperties(pool, must(parseProperties(pool, settings)))),
+          ),
+      ),
     clusterId: async () => this.ask(member.network),
     peerCount: async () => this.state.agent && this.state.peers,
     mustEncrypt: async () => this.state.doOthersEncrypt,

@@ -72,12 +72,35 @@ describe('up, when it founds or joins a cluster,', () => {
 
   it("keeps an existing member in its cluster, and refuses another cluster's token", async () => {
     must(await up(host));
-    const plan = await upPlan(host, { token, flags: { pool: ['a=10.1.0.0/16'] } });
+    const plan = await upPlan(host, { token, flags: { cluster: 'other' } });
     expect(linesOf(plan)[0]).toBe('Remain a member of the cluster cluster-a');
-    expect(must(plan).notices.join()).toContain('--pool applies only to a new cluster');
+    expect(must(plan).notices.join()).toContain('--cluster applies only to a new cluster');
     expect(refusalOf(await upPlan(host, { token: { ...token, cluster: 'b' } }))).toMatch(
       /^other-network/,
     );
+  });
+
+  it.each([
+    [
+      'default=10.1.0.0/16,exclude=10.1.0.9,exclude=10.1.0.16/28,cooldown=5s',
+      'run: hedgerow pool set default exclude+=10.1.0.9 exclude+=10.1.0.16/28',
+    ],
+    [
+      'default=10.1.0.0/16,exclude=10.1.0.9,cooldown=1s',
+      'run: hedgerow pool set default cooldown=1s',
+    ],
+    ['default=10.0.0.0/15', 'run: hedgerow pool grow default 10.0.0.0/15'],
+    ['b=10.2.0.0/16,isolated=true', 'run: hedgerow pool add b=10.2.0.0/16,isolated=true'],
+    ['default=10.2.0.0/16', 'cannot become default=10.2.0.0/16'],
+    ['default=10.1.0.0/16,block=24', 'block=26 and subnet=pool, which cannot become'],
+  ])('fails when it is repeated with the other pool %s', async (spec, text) => {
+    const first = 'default=10.1.0.0/16,exclude=10.1.0.8/30,cooldown=5s';
+    must(await up(host, { pools: [first] }));
+    must(await up(host, { pools: [first] }));
+    must(await up(host, { pools: ['default=10.1.0.0/16,exclude=10.1.0.9'] }));
+    const refusal = refusalOf(await up(host, { pools: [spec] }));
+    expect(refusal).toMatch(/^pool-differs/);
+    expect(refusal).toContain(text);
   });
 
   it('lets a host that has left join a cluster, but not create one', async () => {

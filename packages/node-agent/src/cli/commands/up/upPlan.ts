@@ -14,6 +14,7 @@ import { defaultSocket } from '../../../runtimes/docker/defaults.ts';
 import { networkSteps, setupWarnings } from '../../../runtimes/setup/steps.ts';
 import type { UsedRange } from '../../system/ranges.ts';
 import { startAgentStep } from './agentStep.ts';
+import { declaredPoolSteps } from './declaredPools.ts';
 import type { UpFacts } from './facts.ts';
 import { planMembership } from './membership.ts';
 import type { UpRequest } from './request.ts';
@@ -42,6 +43,9 @@ export function planUp(request: UpRequest, facts: UpFacts): Result<Plan> {
     ...foreignRanges(request, facts),
   ]);
   if (!membership.ok) return membership;
+  const isFounding = facts.membership.cluster === undefined && request.token === undefined;
+  const poolSteps = declaredPoolSteps(isFounding ? [] : request.pools);
+  if (!poolSteps.ok) return poolSteps;
   const usableRuntimes = runtimes.filter(({ obstacle }) => obstacle === undefined);
   const dns = planDns(settings.value, facts);
   const driverSocket = usableRuntimes.some(({ id }) => id === 'docker') ? defaultSocket : undefined;
@@ -61,6 +65,7 @@ export function planUp(request: UpRequest, facts: UpFacts): Result<Plan> {
       ...dns.steps,
       ...networkSteps(usableRuntimes, usedRanges, dns.isOn),
       forwardingStep(forwardingOption, facts.settings),
+      ...poolSteps.value,
     ],
   });
 }
