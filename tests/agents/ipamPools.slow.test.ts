@@ -158,11 +158,13 @@ it('setPool() refuses a gateway address that a name holds, on any replica', asyn
   const a = await found('vpn=10.218.0.0/24,gateway=10.218.0.9');
   const b = await open('b', { join: must(await a.invite()) });
   must(await a.allocate('laptop', { requested: ['10.218.0.1'] }));
+  const move = (gateway: string) =>
+    b.setPool(`vpn=10.218.0.0/24,gateway=${gateway},exclude+=10.218.0.9`);
   for (const gateway of ['10.218.0.1', 'default'])
-    expect(await b.setPool(`vpn=10.218.0.0/24,gateway=${gateway}`)).toMatchObject(refused('taken'));
+    expect(await move(gateway)).toMatchObject(refused('taken'));
   expect(b.agent.pools()[0]?.gateway).toBe('10.218.0.9');
   must(await a.release('laptop'));
-  must(await b.setPool('vpn=10.218.0.0/24,gateway=10.218.0.1'));
+  must(await move('10.218.0.1'));
   expect(b.agent.pools()[0]?.gateway).toBe('10.218.0.1');
 });
 

@@ -34,7 +34,9 @@ test('the controller recovers a lost majority, and restores a backup with its po
   const all = await openThree();
   const [a, b, c] = all;
   must(await a.setPool('vpn=10.218.0.0/23'));
-  must(await a.setPool('vpn=10.218.0.0/23,gateway=10.218.0.9,exclude+=10.218.0.3'));
+  must(
+    await a.setPool('vpn=10.218.0.0/23,gateway=10.218.0.9,exclude-=10.218.0.1,exclude+=10.218.0.3'),
+  );
   must(await a.allocate('laptop', { value: { owner: 'sales' } }));
   const backup = must(await a.export());
   await type(a, readme.after('Save a backup regularly:'));

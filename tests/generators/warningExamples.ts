@@ -29,7 +29,7 @@ export const warningExamples: Examples<OverlapArguments & WarningArguments> = {
     'kept-bridge': [{ ...bridge, address }],
     route: [{ ...network, gateway: '198.51.100.1' }],
     'host-address': [{ ...inPool, address, device }],
-    router: [{ ...inPool, address }],
+    router: [{ ...inPool, address, gateway: '192.0.2.1' }],
   },
   'stale-routes': {
     'other-cluster': [

@@ -153,7 +153,10 @@ describe("host-local's subnet and ranges", () => {
   test.each([
     [{ subnet: '10.1.0.0/16' }, '`hedgerow pool add pods=10.1.0.0/16`'],
     [{ subnet: '10.1.0.0/16', gateway: '10.1.0.9' }, 'add pods=10.1.0.0/16,gateway=10.1.0.9`'],
-    [{ subnet, gateway: '10.244.0.9' }, '`hedgerow pool set default gateway=10.244.0.9`'],
+    [
+      { subnet, gateway: '10.244.0.9' },
+      '`hedgerow pool set default gateway=10.244.0.9 exclude+=10.244.0.1`',
+    ],
     [{ subnet, gw: '10.244.0.9' }, 'set default gateway=10.244.0.9'],
     [{ ranges: [[{ subnet, gateway: '10.244.0.9' }]] }, 'set default gateway=10.244.0.9'],
     [{ subnet: '10.244.1.0/24' }, 'write 10.244.0.0/16 on every host'],

@@ -3,6 +3,7 @@
  *
  * Guarantee: a network allocates only inside its ranges, also after their pools have grown.
  */
+
 import { ok } from '@hedgerow/core';
 import { formatAddress, formatPrefix, subtract } from '@hedgerow/core/address';
 import { gatewayOf } from '@hedgerow/core/internal/book';
@@ -20,6 +21,7 @@ import { newPoolAdvice, overlappingPoolAdvice } from './missingPoolAdvice.ts';
 import type { OpenedRunDir } from './openRunDir.ts';
 import { readPools } from './pools.ts';
 import type { Request } from './request.ts';
+import { moveGatewayCommand } from './router.ts';
 
 /** A range with its pool, and the index of its set. */
 interface PoolRange extends Range {
@@ -95,7 +97,7 @@ function checkGateway({ field, pool, gateway }: PoolRange): CniResult<undefined>
   if (pool.gateway !== 'none' && gatewayOf(pool)?.value === gateway.value) return ok(undefined);
   const text = formatAddress(gateway);
   const msg = `${field}.gateway ${text} is not the gateway of pool ${pool.name}`;
-  const advice = `if it is the router of every network in that pool, run \`hedgerow pool set ${pool.name} gateway=${text}\`; otherwise remove it`;
+  const advice = `if it is the router of every network in that pool, run \`${moveGatewayCommand(pool, text)}\`; otherwise remove it`;
   return cniError('config', msg, advice);
 }
 

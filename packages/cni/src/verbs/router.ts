@@ -9,7 +9,7 @@ import {
   overlaps,
   type Prefix,
 } from '@hedgerow/core/address';
-import { gatewayOf } from '@hedgerow/core/internal/book';
+import { type BookPool, gatewayOf } from '@hedgerow/core/internal/book';
 import { type OpenPool, type RunPlace, takenBy } from '@hedgerow/core/internal/claims';
 import { type CniResult, cniError } from '../contract/errors.ts';
 import type { JsonObject } from '../contract/fields.ts';
@@ -39,8 +39,8 @@ export function checkRouter(
     if (router === undefined || owner === undefined) continue;
     const text = formatAddress(router);
     return own === undefined
-      ? gatewayInUseError(pool.name, `the gateway ${text} of pool ${pool.name}`, owner, 'ADDRESS')
-      : gatewayInUseError(pool.name, `ipam.gateway ${text}`, owner, text);
+      ? gatewayInUseError(pool, `the gateway ${text} of pool ${pool.name}`, owner, 'ADDRESS')
+      : gatewayInUseError(pool, `ipam.gateway ${text}`, owner, text);
   }
   return ok(undefined);
 }
@@ -63,13 +63,20 @@ export function bridgeAddresses(
 }
 
 /** The pool-wide gateway. With `subnet=block` each block has a fixed gateway of its own, which needs no check. */
-function routerOf(pool: OpenPool): Address | undefined {
+function routerOf(pool: BookPool): Address | undefined {
   return pool.gateway === 'none' ? undefined : gatewayOf(pool);
+}
+
+/** The command that gives a pool another gateway. It excludes the former one, because `pool set` refuses to free it. */
+export function moveGatewayCommand(pool: BookPool, gateway: string): string {
+  const former = routerOf(pool);
+  const exclusion = former === undefined ? '' : ` exclude+=${formatAddress(former)}`;
+  return `hedgerow pool set ${pool.name} gateway=${gateway}${exclusion}`;
 }
 
 /** The error for a gateway in use. It advises `pool set`, because only a pool can reserve an address everywhere. */
 function gatewayInUseError(
-  pool: string,
+  pool: OpenPool,
   what: string,
   owner: string,
   router: string,
@@ -77,6 +84,6 @@ function gatewayInUseError(
   return cniError(
     'config',
     `${what} is the address of a container: ${owner}`,
-    `nothing was allocated; remove that container. To reserve the router's address on all networks, run \`hedgerow pool set ${pool} gateway=${router}\``,
+    `nothing was allocated; remove that container. To reserve the router's address on all networks, run \`${moveGatewayCommand(pool, router)}\``,
   );
 }

@@ -89,8 +89,9 @@ export function rangeWarnings({ disabled: _, ...pool }: Pool): readonly string[]
   for (const [value, role] of pool.subnet === 'pool' ? reservedRoles(parsed, parsed.prefix) : []) {
     const isDefaultGateway = role === 'gateway' && pool.gateway === undefined;
     if (!isDefaultGateway || !isInRangeOrStaticArea(parsed, { family, value })) continue;
+    const gateway = formatAddress({ family, value });
     warnings.push(
-      `${formatAddress({ family, value })} is listed, but is not allocated, because it is the default gateway; to allocate it, set gateway=ADDRESS or gateway=none`,
+      `${gateway} is listed, but is not allocated, because it is the default gateway; to allocate it, set gateway=ADDRESS or gateway=none, together with exclude-=${gateway}`,
     );
   }
   const hasRangeOrStatic = pool.range !== undefined || pool.static !== undefined;

@@ -27,7 +27,7 @@ export interface OverlapArguments {
       readonly device: string | undefined;
     };
     'host-address': PoolPrefix & { readonly address: string; readonly device: string };
-    router: PoolPrefix & { readonly address: string };
+    router: PoolPrefix & { readonly address: string; readonly gateway?: string };
   };
 }
 
@@ -84,9 +84,9 @@ export const overlapCatalogue: Catalogue<OverlapArguments, Wording> = {
         message: `pool ${pool} (${prefix}) contains ${address}, the address of ${device} on this host. The addresses of the cluster's hosts are never allocated, but Hedgerow cannot detect every other machine, or DHCP ranges`,
         remedy: `For each of them run hedgerow pool set ${pool} exclude+=CIDR`,
       }),
-      router: ({ pool, prefix, address }) => ({
+      router: ({ pool, prefix, address, gateway }) => ({
         message: `pool ${pool} (${prefix}) contains ${address}, a router of this host: that address is not allocated, but containers do not use it as their gateway`,
-        remedy: `To change that, run hedgerow pool set ${pool} gateway=${address}`,
+        remedy: `To change that, run hedgerow pool set ${pool} gateway=${address}${gateway ? ` exclude+=${gateway}` : ''}`,
       }),
     },
   },

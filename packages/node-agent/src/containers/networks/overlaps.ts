@@ -14,6 +14,7 @@ import {
 import type { Condition } from '@hedgerow/core/internal/diagnostics';
 import type { OwnershipView } from '@hedgerow/core/internal/ownership';
 import type { Pool } from '@hedgerow/core/internal/pool';
+import { sharedGateway } from '../../member/addresses/poolStep.ts';
 import {
   type HostsOfMembers,
   isAllocatable,
@@ -210,5 +211,9 @@ function hostAddressWarnings(pool: Pool, { device, address }: HostNetwork): read
 function routerProblem(pool: Pool, router: Address): readonly Condition[] {
   const why = whyNotAllocatable(pool, router);
   if (why !== undefined && why !== 'perhaps-router' && why !== 'outside-range') return [];
-  return [overlapWarning('router', { ...poolArgs(pool), address: formatAddress(router) })];
+  const gateway = sharedGateway(pool);
+  const args = { ...poolArgs(pool), address: formatAddress(router) };
+  return [
+    overlapWarning('router', { ...args, ...(gateway && { gateway: formatAddress(gateway) }) }),
+  ];
 }

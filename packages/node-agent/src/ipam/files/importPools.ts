@@ -7,6 +7,7 @@ import { covers, formatAddress, overlaps, prefixOf } from '@hedgerow/core/addres
 import { bookPool, gatewayOf } from '@hedgerow/core/internal/book';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { DurableImportRefusal } from '../../contract/durableFiles.ts';
+import { hasExclusion, sharedGateway } from '../../member/addresses/poolStep.ts';
 import type { Parts } from '../../member/runtime/parts.ts';
 import { allPools } from '../../member/runtime/poolKinds.ts';
 import type { AdviceTexts } from '../../member/wording/advice.ts';
@@ -110,9 +111,15 @@ function* gatewayDifference(current: Pool, savedPool: Pool): Generator<PoolDiffe
   if (now === before || current.subnet === 'block') return;
   // The default also reserves the last usable address, so prefer it where it means the same gateway.
   const isDefault = !savedPool.gateway && !current.grownFrom && current.prefix === savedPool.prefix;
+  // The backup may have a name at the present gateway.
+  const former = sharedGateway(current);
+  const isFreed = former && ![current, savedPool].some((pool) => hasExclusion(pool, former));
   yield {
     text: `has the gateway ${now} instead of ${before}`,
-    settings: [`gateway=${isDefault ? 'default' : before}`],
+    settings: [
+      `gateway=${isDefault ? 'default' : before}`,
+      ...(isFreed ? [`exclude-=${now}`] : []),
+    ],
   };
 }
 

@@ -110,7 +110,7 @@ function formerGatewayProblem(
   if (inSpans(liftedSpans(changes), former)) return undefined;
   const text = formatAddress(former);
   const corrected = [...changes, `exclude+=${text}`];
-  return `Pool ${after.name} would allocate its former gateway ${text}, which a router or running containers may still use. Keep it unused with exclude+=${text}: ${audience.advice.changePool(after.name, after.prefix, corrected)}. If nothing uses it, free it with exclude-=${text} instead.`;
+  return `Pool ${after.name} would allocate its former gateway ${text}, which a router or running containers may still use. Keep it unused with exclude+=${text} until nothing does: ${audience.advice.changePool(after.name, after.prefix, corrected)}.`;
 }
 
 function cutOffProblem(parts: Dependencies, { before, after }: PoolStep): string | undefined {

@@ -150,7 +150,9 @@ test('a LAN pool gets overlap warnings until it excludes the hosts and has the r
   };
   expect(overlapTexts(pools(lan), near, [])).toEqual([
     expect.stringMatching(/contains 192\.0\.2\.7, the address of eth0 .*exclude\+=CIDR/),
-    expect.stringMatching(/contains 192\.0\.2\.254, a router .*gateway=192\.0\.2\.254/),
+    expect.stringMatching(
+      /contains 192\.0\.2\.254, a router .*gateway=192\.0\.2\.254 exclude\+=192\.0\.2\.1$/,
+    ),
   ]);
   const told = `${lan},exclude=192.0.2.0/28,gateway=192.0.2.254`;
   expect(overlapTexts(pools(told), near, [])).toEqual([]);
