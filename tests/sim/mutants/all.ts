@@ -27,6 +27,7 @@ import { pins } from './pins.ts';
 import { ranges } from './ranges.ts';
 import { laterStartMutants, recoveryMutants } from './recovering.ts';
 import { registers } from './registers.ts';
+import { poolRemovalMutants } from './removingPools.ts';
 import { requests } from './requests.ts';
 import { restrictionMutants } from './restricting.ts';
 import { runDirectory } from './runDirectory.ts';
@@ -52,6 +53,7 @@ export const mutants: readonly Mutant[] = [
   ...sharedWrites,
   ...guardians,
   ...ephemeral,
+  ...poolRemovalMutants,
   ...recoveryMutants,
   ...laterStartMutants,
   ...inheritanceMutants,

@@ -8,7 +8,7 @@ export const growthMutants: readonly Mutant[] = [
     'growOverOthers',
     'a pool grows without a look at the other pools',
     growthFile,
-    '  return checkPools(pools.map((each) => (each === current ? grownPool : each)));',
+    '  return checkRemainingPools(pools.map((each) => (each === current ? grownPool : each)));',
     '  return { ok: true, value: pools.map((each) => (each === current ? grownPool : each)) };',
   ),
   mutant(

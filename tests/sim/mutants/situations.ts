@@ -1,5 +1,6 @@
 // Situations for mutants that random runs do not detect, such as a clone beside its original, a mistaken operator, or
 // two rolled-back disks. Each returns what is wrong, or nothing.
+
 import type { SimNode } from '@hedgerow/core/testing';
 import { acrossCheckpoints } from './acrossCheckpoints.ts';
 import { burstSituations } from './bursting.ts';
@@ -49,6 +50,7 @@ import { outdatedSituations } from './outdated.ts';
 import { owedToRetired } from './owedToRetired.ts';
 import { pinSituations } from './pinnedSites.ts';
 import { poolGrownInPartition, poolsAddedInPartition, restricted } from './pooling.ts';
+import { poolRemovalSituations } from './poolRemovals.ts';
 import { probeAnswered } from './probing.ts';
 import { rangeSituations } from './rangeSituations.ts';
 import { rangeWaits } from './rangeWaits.ts';
@@ -270,6 +272,7 @@ export const situations = {
   ...acrossCheckpoints,
   ...thirdHost,
   ...ephemeralSituations,
+  ...poolRemovalSituations,
   ...laterStartSituations,
 };
 

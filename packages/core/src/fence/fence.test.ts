@@ -11,6 +11,7 @@ import {
 import { fakeSigner, fakeVerify } from '../crypto/index.ts';
 import { checkEntry, type SignedRegister } from '../entries/index.ts';
 import { parsePoolSpec } from '../pool/index.ts';
+import type { Pool } from '../pool/types.ts';
 import { must } from '../result.ts';
 import { coversAll, type Fence } from './fence.ts';
 import { Fences } from './fences.ts';
@@ -37,7 +38,8 @@ function cluster() {
     isAdmitted: (member: string) => !departed.has(member),
     mayOrder: (member: string) => operators.has(member) && !departed.has(member),
   };
-  const empty = () => new Fences(admissions, { isGone: () => false }, fakeVerify);
+  const epochs = { removals: [] as Pool[], epochFor: () => 2 * epochs.removals.length };
+  const empty = () => new Fences(admissions, { isGone: () => false }, epochs, fakeVerify);
   const fences = empty();
   const entries: SignedRegister[] = [];
   const of = (self: string) => fences.of(self).get('pods') as Fence;
@@ -77,8 +79,32 @@ function cluster() {
     departed.add(member);
     fences.recheck();
   };
-  return { of, position, state, take, forge, confirmAll, depart, busy, entries, empty, fences };
+  return {
+    of,
+    position,
+    state,
+    take,
+    forge,
+    confirmAll,
+    depart,
+    busy,
+    entries,
+    empty,
+    fences,
+    epochs,
+  };
 }
+
+it("a pool's removal voids its fence, and the next pool of that name has only its own", () => {
+  const { of, take, forge, epochs } = cluster();
+  take('O', { step: 'begin', range: [whole] });
+  expect(of('A').state).toBe('open');
+  epochs.removals.push({ name: 'pods', prefix: '10.0.0.0/16', blockLength: 26, subnet: 'pool' });
+  expect(of('A')).toBe(undefined);
+  const range = prefixes('10.0.1.0/24');
+  forge('O', { epoch: 2, sequence: 1, range, ordered: range });
+  expect(texts(of('A').fenced)).toEqual(['10.0.1.0/24']);
+});
 
 describe('a member that is not an operator', () => {
   it('cannot start a new migration after an earlier one has ended', () => {

@@ -1,8 +1,10 @@
 /** The statements in a replicated set, and the fences that follow from them. A set without statements costs nothing. */
+
 import { sha256Hex } from '../crypto/bytes.ts';
 import type { MemberId, Verify } from '../crypto/types.ts';
 import type { SignedRegister } from '../entries/types.ts';
 import type { Admissions } from '../membership/admissions.ts';
+import type { Pools } from '../membership/pools.ts';
 import type { RegisterBook } from '../register/types.ts';
 import { computeFence, type Fence, type MemberPredicates } from './fence.ts';
 import { readStatement, type Statement } from './statement.ts';
@@ -14,6 +16,8 @@ export type FencesByPool = ReadonlyMap<string, Fence>;
 export const noFences: FencesByPool = new Map();
 
 interface PoolStatements {
+  readonly pool: string;
+  readonly epoch: number;
   readonly latest: Map<MemberId, { readonly statement: Statement; readonly id: string }>;
   /**
    * The members that ever stated that they had allocations in the pool (`isInUse`). Later statements do not undo that.
@@ -21,20 +25,28 @@ interface PoolStatements {
   readonly membersInUse: Set<MemberId>;
 }
 
-/** Collects the members' fence statements, and derives each pool's fence from them. */
+type Epochs = Pick<Pools, 'removals' | 'epochFor'>;
+
+/** Collects the members' fence statements, and derives each pool's fence from them. The removal of a pool voids its statements. */
 export class Fences {
   readonly standings: MemberPredicates;
   readonly #admissions: Pick<Admissions, 'wasAdmitted'>;
   readonly #verify: Verify;
+  readonly #epochs: Epochs;
+  /** The statements by pool name and epoch. */
   readonly #pools = new Map<string, PoolStatements>();
   /** Cache of `of`, by node, because simulated nodes share one set. */
   readonly #fenceCache = new Map<MemberId, FencesByPool>();
+  /** How many pools had been removed when the cache was last cleared. */
+  #removalCount = 0;
 
   constructor(
     admissions: Pick<Admissions, 'wasAdmitted' | 'isAdmitted' | 'mayOrder'>,
     registers: Pick<RegisterBook, 'isGone'>,
+    epochs: Epochs,
     verify: Verify,
   ) {
+    this.#epochs = epochs;
     this.#admissions = admissions;
     this.#verify = verify;
     this.standings = {
@@ -48,11 +60,13 @@ export class Fences {
     const verified = readStatement(entry, this.#verify);
     if (verified === undefined) return;
     const { writer, statement } = verified;
-    const poolState: PoolStatements = this.#pools.get(statement.pool) ?? {
+    const { pool, epoch = 0 } = statement;
+    const poolState = this.#pools.getOrInsertComputed(`${pool} ${epoch}`, () => ({
+      pool,
+      epoch,
       latest: new Map(),
       membersInUse: new Set(),
-    };
-    this.#pools.set(statement.pool, poolState);
+    }));
     if (statement.isInUse) poolState.membersInUse.add(writer);
     const id = sha256Hex(entry.body.certificate);
     const previous = poolState.latest.get(writer);
@@ -76,6 +90,8 @@ export class Fences {
   /** Returns the fences that the node `self` must obey. The result is cached until the replicated set changes. */
   of(self: MemberId): FencesByPool {
     if (this.#pools.size === 0) return noFences;
+    if (this.#removalCount !== this.#epochs.removals.length) this.recheck();
+    this.#removalCount = this.#epochs.removals.length;
     const fences = this.#fenceCache.get(self) ?? this.#derive(self);
     this.#fenceCache.set(self, fences);
     return fences;
@@ -84,7 +100,8 @@ export class Fences {
   #derive(self: MemberId): FencesByPool {
     const wasAdmitted = (member: MemberId): boolean => this.#admissions.wasAdmitted(member);
     const fences = new Map<string, Fence>();
-    for (const [pool, { latest, membersInUse }] of [...this.#pools].sort(byKey)) {
+    for (const [, { pool, epoch, latest, membersInUse }] of [...this.#pools].sort(byKey)) {
+      if (epoch !== this.#epochs.epochFor(pool)) continue;
       const latestOfAdmittedMembers = [...latest]
         .filter(([member]) => wasAdmitted(member))
         .sort(byKey);

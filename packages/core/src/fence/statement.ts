@@ -19,6 +19,8 @@ export type MemberCounters = readonly (readonly [tag: string, count: number])[];
 /** A member's complete migration state for one pool. Its statement with the highest sequence replaces all others. */
 export interface Statement {
   readonly pool: string;
+  /** The pool's epoch, which tells it from a removed pool of the same name. Absent for 0. */
+  readonly epoch?: number;
   readonly sequence: number;
   /** Counts the migrations of the pool, from 1. */
   readonly generation: number;
@@ -127,6 +129,7 @@ function prefixList(maxLength: number, isValid: (prefix: Prefix) => boolean = ()
 /** Fields that a later version adds are ignored. */
 const statementShape: z.ZodType<Statement> = z.object({
   pool: z.string().regex(poolShape),
+  epoch: positiveCountShape.exactOptional(),
   sequence: positiveCountShape,
   generation: positiveCountShape,
   range: prefixList(maxRangePrefixes),

@@ -17,6 +17,7 @@ import {
 import type { MemberId, NetworkId } from '../crypto/types.ts';
 import { additionIn } from '../entries/poolAddition.ts';
 import type { RecordBody, RecordId, RecordKind, SignedRecord } from '../entries/types.ts';
+import { epochOf } from '../pool/epochs.ts';
 import { ownershipOf, ViewChangeCollector } from './changes.ts';
 import { compareText, contendersOf, Equivocations, equivocates } from './equivocations.ts';
 import { claimsOf, descendsFrom } from './lineage.ts';
@@ -154,7 +155,7 @@ class View implements OwnershipView {
       const other = this.records.get(id);
       if (other === undefined || !overlaps(other.prefix, prefix)) continue;
       if (record === undefined || record.status === 'pending') return undefined;
-      if (other.partition !== record.partition) continue;
+      if (other.partition !== record.partition || epochOf(other) < epochOf(record)) continue;
       const region = covers(other.prefix, prefix) ? prefix : other.prefix;
       if (!descendsFrom(record, region, other)) lostPrefixes.push(formatPrefix(region));
     }

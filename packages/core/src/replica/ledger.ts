@@ -80,7 +80,7 @@ function ledgerFrom(options: LedgerOptions, checkpoint: Checkpoint | undefined):
   });
   const pools = new Pools(trust.pools, admissions.authorities, view);
   const rulings = new Rulings(admissions.authorities);
-  const fences = new Fences(admissions, registers, verify);
+  const fences = new Fences(admissions, registers, pools, verify);
   const levels = new FeatureLevels(trust.pools, verify);
   const pins = new Pins({ admissions, registers, verify });
   const proposals = new Proposals((base?.generation ?? 0) + 1, verify);

@@ -33,6 +33,7 @@ import { drawsHostRanges, namedRangeActions, nameRange } from './hostRanges.ts';
 import { devicePool } from './nameLog/pool.ts';
 import { nameLogLivenessChecker, nameLogWorkload } from './nameLog/workload.ts';
 import { bootForgottenNode } from './pins.ts';
+import { cyclePool, poolCycleActions, removesPools } from './poolRemovals.ts';
 import { forgetRunningNode, probedBlocksChecker, shortHoldDownMs } from './probes.ts';
 import {
   appliesToPeers,
@@ -85,6 +86,7 @@ type Feature =
   | keyof typeof seedShareByFeature
   | keyof typeof seedShareByScriptedFeature
   | 'ephemeralMembers'
+  | 'poolRemovals'
   | 'zonedPools'
   | 'hostRanges'
   | 'ranges'
@@ -152,6 +154,7 @@ const faultEvents: readonly FaultEvent[] = [
   returnDuringForget,
   slowHardware,
   ephemeralBatch,
+  cyclePool,
   ...drainEvents,
 ];
 
@@ -180,6 +183,7 @@ export function featuresOf(seed: number): readonly string[] {
     const reinstall = hasSmallReinstall(seed) ? ['smallReinstall'] : [];
     return [...features.filter(appliesToPeers), 'ranges', ...reinstall];
   }
+  if (removesPools(seed)) features.push('poolRemovals');
   if (hasZonedPools(seed)) features.push('zonedPools');
   if (!drawsHostRanges(seed)) return features;
   return [...features.filter((name) => name !== 'singleAddresses'), 'hostRanges'];
@@ -284,6 +288,7 @@ function scriptedActions(
     ...(has('drains') ? drainActions(new Random(seed, 71), lastsMs) : []),
     ...(has('requestedAddresses') ? requestActions(new Random(seed, 64), lastsMs) : []),
     ...(has('ephemeralMembers') ? ephemeralActions(seed, lastsMs) : []),
+    ...(has('poolRemovals') ? poolCycleActions(seed, lastsMs) : []),
   ];
 }
 

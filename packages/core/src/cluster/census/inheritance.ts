@@ -2,12 +2,14 @@
  * Transfers the force-forgotten members' unclaimed space to this node. One signed override per member replaces its
  * guardians' votes.
  */
+
 import { formatPrefix, overlaps, prefixOf, subtract } from '../../address/index.ts';
 import type { Prefix } from '../../address/types.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { recordId, signRecord, signRegister } from '../../entries/idsAndSignatures.ts';
 import type { GiveUpOrder } from '../../entries/order.ts';
 import type { RecordBody, SignedRecord, SignedRegister } from '../../entries/types.ts';
+import { isRemnant } from '../../pool/epochs.ts';
 import { encodeOverride, merklePaths, signOverride } from '../../register/index.ts';
 import { pinsOfOthers } from '../blocks/index.ts';
 import type { CensusAnswer } from '../contract/index.ts';
@@ -75,7 +77,7 @@ interface RecordBatch {
  * `skipsHoldDown` waives the hold-down, except for space that the force-forgotten member had itself reclaimed. No member can tell
  * any more whether that space was still in hold-down, which only `allDestroyed` makes irrelevant. Nor does it
  * waive the pins of other members. A
- * `durable=only` pool has no containers, and so needs no hold-down.
+ * `durable=only` or removed pool has no containers, and so needs no hold-down.
  */
 function splitIntoWrites(
   turn: Turn,
@@ -92,6 +94,7 @@ function splitIntoWrites(
     env.replica.view.kindOf(body.predecessors[0] ?? '') === 'reclaim';
   const needsHoldDown = ({ body }: SignedRecord): boolean =>
     !env.replica.pools.current.get(body.pool)?.durable &&
+    !isRemnant(body) &&
     (!skipsHoldDown || mayBeInHoldDown(body) || isPinned(body));
   const parts: RecordBatch[] = [];
   const addBatches = (

@@ -48,6 +48,7 @@ export {
 export {
   clearDonorAnswers,
   completeRound,
+  dropPoolDemand,
   endBackoff,
   expireDonorRequests,
   onDonorDisconnected,

@@ -373,6 +373,13 @@ export function completeRound(turn: Turn, pool: string): void {
   demand.pausesAll = false;
 }
 
+/** Ends the requests for space of a pool that was removed. */
+export function dropPoolDemand({ state }: Turn, pool: string): void {
+  const { demands, scarceUntilMs } = sliceOf(state, 'exchange');
+  demands.delete(pool);
+  scarceUntilMs.delete(pool);
+}
+
 /** Asks the next donor in each pool whose current one has not answered in time. A node that keeps no spare first repeats its request. */
 export function expireDonorRequests(turn: Turn): void {
   const { state, env } = turn;

@@ -109,6 +109,12 @@ function recipientsOf(state: NodeState): readonly string[] {
 
 function publishFenceStatement(turn: Turn, statement: Statement | undefined): void {
   if (statement === undefined) return;
-  const entry = signStatement(turn.env.signer, turn.state.network, statement);
+  const { signer, replica } = turn.env;
+  const epoch = replica.pools.epochFor(statement.pool);
+  const entry = signStatement(
+    signer,
+    turn.state.network,
+    epoch ? { ...statement, epoch } : statement,
+  );
   queueIntent(turn, { kind: 'publish', entries: [entry] });
 }

@@ -8,6 +8,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import type { Message, NameBinding } from '../contract/index.ts';
 import { isLargeCluster, type NameState, send, sliceOf, type Turn } from '../state/index.ts';
 import {
+  baseVersion,
   hashOfNameTable,
   isClusterSticky,
   keyOf,
@@ -49,12 +50,13 @@ export function compareNameTables(turn: Turn, member?: MemberId): void {
 
 /**
  * True if a binding is for a single address of a pool whose addresses follow names, and has a plausible version. Honest
- * versions count up from 1. The limit on versions grows with the clock, so a Byzantine member cannot write a version
+ * versions count up from `baseVersion`. The limit on versions grows with the clock, so a Byzantine member cannot write a version
  * that the owner is unable to exceed.
  */
 function isAcceptableBinding(turn: Turn, binding: NameBinding): boolean {
   const pool = turn.state.pools.get(binding.pool);
   if (pool === undefined || !isClusterSticky(pool)) return false;
+  if (binding.version <= baseVersion(pool)) return false;
   if (binding.version > Math.max(wallClockMs(turn), 2 ** 32)) return false;
   const address = prefixOf(binding.prefix);
   return address.length === bitsOf(address.family) && covers(prefixOf(pool.prefix), address);

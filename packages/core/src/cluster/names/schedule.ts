@@ -24,7 +24,14 @@ import {
 } from '../state/index.ts';
 import { onSpaceArrived, onStickyAddressWanted, retryAwaitedAddresses } from './awaited.ts';
 import { compareNameTables, publishBindings } from './replicate.ts';
-import { isClusterSticky, keyOf, mergeBindings, refreshBindings, wallClockMs } from './table.ts';
+import {
+  baseVersion,
+  isClusterSticky,
+  keyOf,
+  mergeBindings,
+  refreshBindings,
+  wallClockMs,
+} from './table.ts';
 import { advanceVmLookups, onVmQuestions } from './vmLookup.ts';
 
 /** Creates, prunes or removes the table of sticky names after the pools have changed. */
@@ -40,8 +47,10 @@ function syncNameTableWithPools(turn: Turn): void {
   }
   slice.names ??= emptyNameTable();
   const { names } = slice;
-  for (const [key, { pool }] of names.bindings)
-    if (!isClusterSticky(state.pools.get(pool))) names.bindings.delete(key);
+  for (const [key, binding] of names.bindings) {
+    const pool = state.pools.get(binding.pool);
+    if (!isClusterSticky(pool) || binding.version <= baseVersion(pool)) names.bindings.delete(key);
+  }
   names.pools = state.pools;
   names.dueAtMs = env.nowMs;
   names.compareAtMs = env.nowMs + state.tuning.syncMs;
@@ -150,9 +159,9 @@ export function namesWakeMs({ names }: NodeState): number {
 type AddressUse = Pick<NameBinding, 'key' | 'sinceMs' | 'releasedAtMs'>;
 
 /** Builds the next version of an address's binding to a sticky name. */
-function nextBinding({ bindings }: NameState, piece: Piece, use: AddressUse): NameBinding {
+function nextBinding({ bindings, pools }: NameState, piece: Piece, use: AddressUse): NameBinding {
   const { key, sinceMs, releasedAtMs } = use;
-  const version = (bindings.get(keyOf(piece))?.version ?? 0) + 1;
+  const version = (bindings.get(keyOf(piece))?.version ?? baseVersion(pools?.get(piece.pool))) + 1;
   const released = releasedAtMs === undefined ? {} : { releasedAtMs };
   return { pool: piece.pool, prefix: piece.prefix, version, key, sinceMs, ...released };
 }

@@ -20,6 +20,14 @@ export function isClusterSticky(pool: Pool | undefined): boolean {
   );
 }
 
+/**
+ * The versions of a pool's bindings count up from this. Lower ones are from a removed pool of the same name, and a peer
+ * that was off may still send them.
+ */
+export function baseVersion(pool: Pool | undefined): number {
+  return (pool?.epoch ?? 0) * 2 ** 19;
+}
+
 /** The key of an address in the maps of `NameState`. */
 export function keyOf({ pool, prefix }: Piece): string {
   return blockKey(pool, prefix);

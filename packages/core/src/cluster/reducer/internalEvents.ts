@@ -1,7 +1,12 @@
 /** The handlers of internal events, in the order in which they run. */
 
-import { checkDisputes, closeContradictedBlocks, recountUsableAddresses } from '../blocks/index.ts';
-import { retryDeferredGrants } from '../exchange/index.ts';
+import {
+  checkDisputes,
+  closeContradictedBlocks,
+  onWithheldAddresses,
+  recountUsableAddresses,
+} from '../blocks/index.ts';
+import { dropPoolDemand, retryDeferredGrants } from '../exchange/index.ts';
 import { retryDeferredEnlist } from '../guarding/index.ts';
 import { reevaluateDrainOrder } from '../leaving/index.ts';
 import { isEphemeral, updateArrivals } from '../members/index.ts';
@@ -14,7 +19,7 @@ import {
   rereadIfReclaimed,
 } from '../register/index.ts';
 import type { InternalEvent, Turn } from '../state/index.ts';
-import { ensureSupply, pollPinsSoon, shedOutOfZoneSpace } from '../supply/index.ts';
+import { dropPoolSupply, ensureSupply, pollPinsSoon, shedOutOfZoneSpace } from '../supply/index.ts';
 import { reclassifyPeers, sendHelloToAll } from './connections.ts';
 
 /**
@@ -62,6 +67,10 @@ export function dispatchEvent(turn: Turn, event: InternalEvent): void {
       shedOutOfZoneSpace(turn);
       pollPinsSoon(turn);
       return retryDeferredGrants(turn);
+    case 'poolRemoved':
+      dropPoolDemand(turn, event.pool);
+      dropPoolSupply(turn, event.pool);
+      return onWithheldAddresses(turn, { type: 'withheld', pool: event.pool, prefixes: [] });
     case 'pools':
     case 'fences':
       // Recount and refill the free addresses, because the change may have left fewer than containers need.

@@ -19,6 +19,8 @@ export type InternalEvent =
   | { readonly type: 'members' }
   /** Pool properties changed, and with them perhaps the usable addresses. */
   | { readonly type: 'pools' }
+  /** The name may belong to a new pool already. */
+  | { readonly type: 'poolRemoved'; readonly pool: string }
   /** Migration fences may have changed. */
   | { readonly type: 'fences' }
   /** These records are new in the replicated set. */

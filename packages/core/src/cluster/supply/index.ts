@@ -50,6 +50,7 @@ export {
   searchesWakeMs,
 } from './survey.ts';
 export {
+  dropPoolSupply,
   ensureSupply,
   onBlockPublished,
   onBlockUsage,

@@ -164,6 +164,16 @@ export function ensureSupply(turn: Turn): void {
   shedOutOfZoneSpace(turn);
 }
 
+/** Drops what containers and programs wanted of a pool that was removed, so that no later pool of that name serves it. */
+export function dropPoolSupply({ state }: Turn, pool: string): void {
+  const { wanted, waitingRequests, backlogs, small, onDemand, allocationRates } = sliceOf(
+    state,
+    'supply',
+  );
+  for (const byPool of [wanted, waitingRequests, backlogs, small, onDemand, allocationRates])
+    byPool.delete(pool);
+}
+
 /** Handles a request for any block, from a plugin whose ADD found no free address or from a peer that wants a range. */
 export function onBlockWanted(turn: Turn, input: Demand): void {
   const { state, env } = turn;

@@ -1,7 +1,9 @@
 /** S8: a member's signature can transfer only space that the member owns. */
+
 import { covers, prefixOf } from '../../address/index.ts';
 import { verifyRecord } from '../../entries/idsAndSignatures.ts';
 import type { SignedRecord } from '../../entries/types.ts';
+import { epochOf, rootVersion } from '../../pool/epochs.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import {
   changedHoldings,
@@ -10,6 +12,7 @@ import {
   isNamedInCensus,
   isWrittenOff,
   newEntries,
+  removedPools,
 } from '../truth/index.ts';
 import { undeliverableGrants } from './ownerCounts.ts';
 
@@ -147,7 +150,8 @@ function reassignForceForgotten(
 }
 
 /**
- * Records the node that adds or grows a pool as the owner of the new blocks. Reports a block that had an owner before.
+ * Records the node that adds or grows a pool as the owner of the new blocks. Reports a block that had an owner before,
+ * unless its pool was removed.
  */
 function recordPoolAdditions(
   owners: Map<number, string>,
@@ -155,10 +159,16 @@ function recordPoolAdditions(
   before: Estate | undefined,
   after: Estate,
 ): string | undefined {
+  for (const block of cluster.givenUp.blocksOf(removedPools(before, after))) owners.delete(block);
   for (const { pool, prefix, version } of changedHoldings(before, after).come) {
-    if (version > 1) continue;
+    const epoch = epochOf({ version });
+    if (version > rootVersion({ epoch })) continue;
     const initialPool = cluster.space.all.find(({ name }) => name === pool);
-    if (initialPool !== undefined && covers(prefixOf(initialPool.prefix), prefixOf(prefix)))
+    if (
+      initialPool !== undefined &&
+      epoch === 0 &&
+      covers(prefixOf(initialPool.prefix), prefixOf(prefix))
+    )
       continue;
     for (const block of cluster.givenUp.blocksOf([{ pool, prefix }])) {
       const owner = owners.get(block) ?? member;

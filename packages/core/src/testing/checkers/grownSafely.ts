@@ -67,7 +67,7 @@ function checkGatewayUnchanged({ pools }: Replica): string | undefined {
  */
 function checkGrowthRecorded({ view, pools }: Replica): string | undefined {
   for (const { pool, grows } of view.added.map(({ addition }) => addition.body)) {
-    if (grows === undefined) continue;
+    if (grows === undefined || (pool.epoch ?? 0) < pools.epochFor(pool.name)) continue;
     const { grownFrom = [], prefix } = pools.current.get(pool.name) ?? {};
     const prefixHistory = [...grownFrom, prefix];
     if (

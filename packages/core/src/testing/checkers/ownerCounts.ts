@@ -3,6 +3,7 @@
 import { recordId } from '../../entries/idsAndSignatures.ts';
 import type { RecordBody } from '../../entries/types.ts';
 import type { Estate, Holding, OutboxEntry } from '../../estate/types.ts';
+import { isRemnant } from '../../pool/epochs.ts';
 import type { Checker, Machine, World } from '../contract/index.ts';
 import {
   changedHoldings,
@@ -11,6 +12,7 @@ import {
   isCounterDropped,
   isWrittenOff,
   newEntries,
+  removedPools,
 } from '../truth/index.ts';
 
 /** The member whose register lists a holding or a grant. */
@@ -57,7 +59,22 @@ class BlockOwnerCounts {
     }
     for (const entry of newEntries(before, after)) this.changeGrant(node, entry, 1);
     this.discountForgotten(node, added, isCensus || isSealUndone(before, after));
-    return this.checkCounts(node.cluster);
+    return this.checkRemovals(node, removedPools(before, after)) ?? this.checkCounts(node.cluster);
+  }
+
+  /** The blocks of a pool that this write removes must have no owner left. */
+  private checkRemovals(
+    { cluster, name }: Machine,
+    remnants: readonly Holding[],
+  ): string | undefined {
+    for (const remnant of remnants) {
+      for (const block of cluster.givenUp.blocksOf([remnant])) {
+        this.changedBlocks.delete(block);
+        if ((this.counts[block] ?? 0) === 0 || excusesDoubleGrant(cluster, 'S3', block)) continue;
+        return `${name} removes pool ${remnant.pool}, although ${describeHolders(cluster, block)}`;
+      }
+    }
+    return undefined;
   }
 
   private adjustCounts(
@@ -108,6 +125,7 @@ class BlockOwnerCounts {
           const [lowCounter, highCounter] =
             counter > lastCounter ? [lastCounter, counter] : [counter, lastCounter];
           if (
+            isRemnant(entry.record.body) ||
             entry.to !== node.member ||
             entry.counter <= lowCounter ||
             entry.counter > highCounter

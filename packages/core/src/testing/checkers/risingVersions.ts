@@ -2,7 +2,12 @@
 import type { Estate } from '../../estate/types.ts';
 import type { RecordStatus } from '../../ownership/types.ts';
 import type { Checker, Machine } from '../contract/index.ts';
-import { changedHoldings, excusesDoubleGrant, isNamedInCensus } from '../truth/index.ts';
+import {
+  changedHoldings,
+  excusesDoubleGrant,
+  isNamedInCensus,
+  removedPools,
+} from '../truth/index.ts';
 
 interface AcceptedGrant {
   readonly version: number;
@@ -21,6 +26,9 @@ export function risingVersions(): Checker {
     says: 'no two accepted grants over one address at one version',
     register(node, before, after) {
       const { cluster, member } = node;
+      // The versions of the next pool with these addresses begin anew.
+      for (const block of cluster.givenUp.blocksOf(removedPools(before, after)))
+        latestGrants.delete(block);
       if (before?.in === after.in) return undefined;
       const isCensus = cluster.givenUp.isCensus(before, after);
       for (const { pool, prefix, version, record } of changedHoldings(before, after).come) {

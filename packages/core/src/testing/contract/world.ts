@@ -297,8 +297,8 @@ export interface Replicas {
   revoke(member: MemberId): readonly MembershipEntry[];
   /** The authority's entry that changes a pool's properties. It supersedes earlier ones. */
   change(pool: string, properties: Properties, sequence?: number): ClusterEntry;
-  /** The authority's request to add a pool, or to grow the pool whose current prefix is `grows`. */
-  want(pool: Pool, grows?: string): ClusterEntry;
+  /** The authority's request to add or remove a pool, or to grow the pool whose current prefix is `grows`. */
+  want(pool: Pool, grows?: string, sequence?: number): ClusterEntry;
   /** The authority's entry that resolves a dispute. */
   rule(body: RulingBody): ClusterEntry;
   /** The authority's order to forget a member. */

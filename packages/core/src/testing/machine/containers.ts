@@ -146,16 +146,14 @@ export class SimContainers implements Containers {
     });
   }
 
-  /** The pools of a container. Every second one also uses the most recently added pool that this node knows. */
+  /** The pools of a container. Every second one also uses the most recently added pool that this node knows, if enabled. */
   private poolsFor(id: string): readonly string[] {
     const { replica, cluster } = this.node;
     const { poolNames } = cluster;
-    const newestPool = [...(replica?.pools.current.values() ?? [])].findLast(
-      (pool) => !pool.durable,
-    )?.name;
-    if (newestPool === undefined || poolNames.includes(newestPool) || !/[02468]$/.test(id))
+    const newest = [...(replica?.pools.current.values() ?? [])].findLast((pool) => !pool.durable);
+    if (newest === undefined || newest.disabled || poolNames.includes(newest.name))
       return poolNames;
-    return [...poolNames, newestPool];
+    return /[02468]$/.test(id) ? [...poolNames, newest.name] : poolNames;
   }
 
   private bootCount = 0;

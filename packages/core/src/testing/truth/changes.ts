@@ -1,15 +1,18 @@
 /** Computes the differences between two estates. */
+
 import { lastGeneration } from '../../estate/index.ts';
 import type { Estate, Holding, OutboxEntry } from '../../estate/types.ts';
+import { epochOf, isRemnant } from '../../pool/epochs.ts';
 
 /**
  * The holdings that `after` has gained and lost since `before`. Both estates are sorted, and share most of their objects.
+ * Omits the remnants of removed pools: no block of them can open, and their addresses may belong to another pool.
  */
 export function changedHoldings(
   before: Estate | undefined,
   after: Estate,
 ): { readonly gone: readonly Holding[]; readonly come: readonly Holding[] } {
-  if (before === undefined) return { gone: [], come: after.holdings };
+  if (before === undefined) return { gone: [], come: withoutRemnants(after.holdings) };
   if (before.holdings === after.holdings) return { gone: [], come: [] };
   const old = before.holdings;
   const current = after.holdings;
@@ -26,7 +29,26 @@ export function changedHoldings(
     oldEnd -= 1;
     currentEnd -= 1;
   }
-  return { gone: old.slice(start, oldEnd), come: current.slice(start, currentEnd) };
+  return {
+    gone: withoutRemnants(old.slice(start, oldEnd)),
+    come: withoutRemnants(current.slice(start, currentEnd)),
+  };
+}
+
+function withoutRemnants(holdings: readonly Holding[]): readonly Holding[] {
+  return holdings.filter((each) => !isRemnant(each));
+}
+
+/** The remnants of the pools that this write removes. */
+export function removedPools(before: Estate | undefined, after: Estate): readonly Holding[] {
+  if (before === undefined || before.holdings === after.holdings) return [];
+  return after.holdings
+    .filter(isRemnant)
+    .filter((remnant) =>
+      before.holdings.some(
+        (each) => each.pool === remnant.pool && epochOf(each) < epochOf(remnant),
+      ),
+    );
 }
 
 function isSameHolding(one: Holding | undefined, other: Holding | undefined): boolean {
@@ -49,7 +71,7 @@ export function isCounterDropped(
   return (after.floor ?? 0) > lastGeneration(before, donor);
 }
 
-/** Outbox entries of one estate that the other lacks. */
+/** Outbox entries of one estate that the other lacks, except the grants of remnants. */
 export function newEntries(
   before: Estate | undefined,
   after: Estate | undefined,
@@ -57,6 +79,7 @@ export function newEntries(
   if (after === undefined || before?.outbox === after.outbox) return [];
   return after.outbox.filter(
     (entry) =>
+      !isRemnant(entry.record.body) &&
       !before?.outbox.some((other) => other.to === entry.to && other.counter === entry.counter),
   );
 }

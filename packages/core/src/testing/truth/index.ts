@@ -5,7 +5,7 @@
  * Notifies: the simulation, through the callbacks of `News`, when a register changes or is no longer linearizable.
  * Never: trust a node's belief about ownership: only stored state counts.
  */
-export { changedHoldings, isCounterDropped, newEntries } from './changes.ts';
+export { changedHoldings, isCounterDropped, newEntries, removedPools } from './changes.ts';
 export { grantsToRetired, SimGivenUp } from './forceForgotten.ts';
 export {
   excusesDoubleGrant,

@@ -194,14 +194,9 @@ export class SimReplicas implements Replicas {
     return signProperties(fakeSigner(authorityName), body);
   }
 
-  want(pool: Pool, grows?: string): ClusterEntry {
-    this.poolSequence += 1;
-    const body = {
-      network: this.network,
-      sequence: this.poolSequence,
-      pool,
-      ...(grows && { grows }),
-    };
+  want(pool: Pool, grows?: string, sequence: number = this.poolSequence + 1): ClusterEntry {
+    this.poolSequence = Math.max(this.poolSequence, sequence);
+    const body = { network: this.network, sequence, pool, ...(grows && { grows }) };
     return signAddition(fakeSigner(authorityName), body);
   }
 
