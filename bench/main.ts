@@ -159,7 +159,7 @@ Options of replacements: --count 320, --entries 256
 Options of checkpoints: --nodes 100, --days 120, --entries 1024
 Options of ipam: --names 50000
 Options of ranges: --crowd 30 (adds that many peers that start at once)
-Options of workers: --count 1000, --checkpoint-every SECONDS (instead of 6 hours)
+Options of workers: --count 1000
 Options of waits: --runs 9
 Options of log: --idle 120
 Options of unattended: --days 7, --seed 1

@@ -1,5 +1,5 @@
 // Ephemeral workers of `openRanges` join, die and are removed. TMPDIR selects the disk. Run with
-//   npm run bench -- --only workers [--count 1000] [--checkpoint-every SECONDS] [--write]
+//   npm run bench -- --only workers [--count 1000] [--write]
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -15,17 +15,12 @@ const batchSize = 10;
 const { values } = parseArgs({
   options: {
     count: { type: 'string', default: '1000' },
-    'checkpoint-every': { type: 'string' },
     write: { type: 'boolean', default: false },
   },
 });
 const count = Number(values.count);
 if (!(count >= 2 * batchSize) || count % batchSize !== 0)
   throw new Error(`--count must be a multiple of ${batchSize}, from ${2 * batchSize} up.`);
-const checkpointSeconds = values['checkpoint-every'];
-if (checkpointSeconds !== undefined && !(Number(checkpointSeconds) > 0))
-  throw new Error('--checkpoint-every needs a number of seconds.');
-const tuning = checkpointSeconds ? { checkpointMs: 1000 * Number(checkpointSeconds) } : undefined;
 
 type Host = Remote<WorkerHost>;
 
@@ -53,7 +48,7 @@ function startHost(name: string): Host {
 
 function optionsOf(name: string): RangesOptions {
   const pools = ['pods=10.244.0.0/16,block=24'];
-  return { name, stateDir: join(home, name), listen: ['/ip4/127.0.0.1/tcp/0'], pools, tuning };
+  return { name, stateDir: join(home, name), listen: ['/ip4/127.0.0.1/tcp/0'], pools };
 }
 
 /** Starts ten workers, kills them once each has a range, and removes them. A refusal or a duplicate range ends the run. */
@@ -97,9 +92,9 @@ async function measure(): Promise<readonly Sample[]> {
   for (let done = 0; done < count; done += batchSize) {
     const sample = await runBatch(lasting, founder, done);
     samples.push(sample);
-    if (tuning) await founder.call('untilCheckpointed');
     const figures = Object.entries(sample).map(([name, ms]) => `${name} ${ms.toFixed(0)}`);
-    logProgress(`${done + batchSize} workers: ${figures.join(', ')}`);
+    const generation = await founder.call('generation');
+    logProgress(`${done + batchSize} workers, checkpoint ${generation}: ${figures.join(', ')}`);
   }
   return samples;
 }
@@ -118,13 +113,10 @@ function report(samples: readonly Sample[]): void {
     row('a removal', ({ removalMs }) => removalMs),
   ];
   const longestWaitMs = Math.max(...samples.map((each) => each.longestWaitMs));
-  const settings = tuning
-    ? `Checkpoints may follow each other after ${checkpointSeconds} s instead of 6 hours, and the next batch waits for one that is due.`
-    : 'All settings are the defaults.';
   const section = createSection('Ephemeral workers');
   section.print(`\`npm run bench -- --only workers\` sends ${count} ephemeral workers of \`openRanges\` through a /16 of /24s, beside three lasting peers. Each is a process.
 Ten join at once, are killed when each has its range, and are removed. A join counts from the call of \`openRanges\`, without the import of the library.
-${settings}
+All settings are the defaults.
 
 Machine: ${describeMachine(home)}; ${conditions}.
 

@@ -1,16 +1,10 @@
 // A lasting peer or an ephemeral worker of the built library. It repeats no call, so a refusal ends the benchmark.
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import { must, openRanges, type Ranges, type RangesOptions } from '@hedgerow/node-agent';
 import { serve } from '../../tests/support/remote.ts';
 import { cpuMs } from './subject.ts';
 
 let peer: Ranges;
-
-function isCheckpointDue(): boolean {
-  const { entries = 0, dueAt = 1 } = peer.agent.status().checkpoint ?? {};
-  return entries >= dueAt;
-}
 
 const functions = {
   async open(options: RangesOptions) {
@@ -21,9 +15,7 @@ const functions = {
   },
   invite: async () => must(await peer.invite()),
   remove: async (id: string) => must(await peer.remove(id, { now: true })),
-  async untilCheckpointed() {
-    while (isCheckpointDue()) await sleep(1000);
-  },
+  generation: () => peer.agent.status().checkpoint?.generation ?? 0,
   cpuMs,
 };
 

@@ -1,7 +1,8 @@
-// Breakages of the rule that no member depends on an ephemeral one.
+// Breakages of the rule that no member depends on an ephemeral one, and of early checkpoints.
 import { type Mutant, mutant, withSituation } from './types.ts';
 
 const ephemeralFile = 'cluster/members/ephemeral.ts';
+const earlyFile = 'cluster/checkpoints/early.ts';
 
 export const ephemeral: readonly Mutant[] = [
   withSituation(
@@ -32,6 +33,46 @@ export const ephemeral: readonly Mutant[] = [
       ephemeralFile,
       'seemsAlive(node, member)) ? lasting : members;',
       'seemsAlive(node, member)) ? members : members;',
+    ),
+  ),
+  withSituation(
+    'checkpointPerBatch',
+    mutant(
+      'noEarlyCheckpoint',
+      'departures of ephemeral members cause no checkpoint',
+      earlyFile,
+      'if (!turn.env.replica.admissions.hasEphemeral) return false;',
+      'return false;',
+    ),
+  ),
+  withSituation(
+    'lastingMemberDeparts',
+    mutant(
+      'earlyRetirement',
+      'early checkpoints retire a lasting member',
+      earlyFile,
+      '!retainsLastingMember(turn) && ',
+      '',
+    ),
+  ),
+  withSituation(
+    'grantStaysInFlight',
+    mutant(
+      'earlyDespiteGrant',
+      'early checkpoints outrun a grant in flight',
+      earlyFile,
+      '!knowsDelayedGrant(turn) && ',
+      '',
+    ),
+  ),
+  withSituation(
+    'heirHasHoldDown',
+    mutant(
+      'earlyByQuorum',
+      'a quorum makes an early checkpoint against a lasting member',
+      earlyFile,
+      '.every((member) => supporters.has(member))',
+      '.some((member) => supporters.has(member))',
     ),
   ),
 ];

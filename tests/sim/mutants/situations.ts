@@ -19,6 +19,7 @@ import {
   scaledToOne,
   successorDies,
 } from './draining.ts';
+import { earlyCheckpointSituations } from './earlyCheckpoints.ts';
 import { offlineSituations } from './edgeSites.ts';
 import { ephemeralSituations } from './ephemeralMembers.ts';
 import { fixedAddresses } from './fixedAddresses.ts';
@@ -271,6 +272,7 @@ export const situations = {
   ...catchUpSituations,
   ...acrossCheckpoints,
   ...thirdHost,
+  ...earlyCheckpointSituations,
   ...ephemeralSituations,
   ...poolRemovalSituations,
   ...laterStartSituations,

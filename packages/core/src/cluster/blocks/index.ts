@@ -74,7 +74,13 @@ export {
   openOfflineBlockEarly,
   reopenWithdrawnBlock,
 } from './open.ts';
-export { applyHoldDownWaivers, departedPins, holdsPinnedBlock, pinsOfOthers } from './pinned.ts';
+export {
+  applyHoldDownWaivers,
+  createPinCheck,
+  departedPins,
+  holdsPinnedBlock,
+  pinsOfOthers,
+} from './pinned.ts';
 export { noteRequestedInHoldDown, prefixesToProbeFirst } from './probeOrder.ts';
 export { clearWipedAlarm, quarantine } from './quarantine.ts';
 export {

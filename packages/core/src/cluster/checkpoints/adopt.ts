@@ -130,7 +130,7 @@ export function switchCheckpointIfStored(turn: Turn): void {
   slice.wrongCuts.clear();
   slice.lookAtMs = 0;
   if (isComputedLocally)
-    slice.notBeforeMs = env.nowMs + checkpointTuning(state.tuning).checkpointMs;
+    slice.regularAtMs = env.nowMs + checkpointTuning(state.tuning).checkpointMs;
   for (const subject of ['offered', 'overdue']) clearAlarm(turn, 'checkpoint', subject);
   const { generation, id } = checkpoint;
   effects.push({

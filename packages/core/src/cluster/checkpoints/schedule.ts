@@ -19,6 +19,7 @@ import {
 } from '../state/index.ts';
 import { switchCheckpointIfStored } from './adopt.ts';
 import { advanceDownload } from './download.ts';
+import { ageMembers } from './early.ts';
 import { advanceJob, isComputing } from './jobs.ts';
 import { announceCheckpoint } from './notices.ts';
 import { checkpointState } from './state.ts';
@@ -80,6 +81,7 @@ export function checkpointsWakeMs(state: NodeState): number {
 export function checkpointsOnHeartbeat(turn: Turn): void {
   if (!mayCompact(turn.state)) return;
   checkpointState(turn).lookAtMs = 0;
+  ageMembers(turn);
   announceCheckpoint(turn);
   closeContradictedBlocks(turn);
   updateRefusedCheckpointAlarm(turn);

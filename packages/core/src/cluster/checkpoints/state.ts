@@ -13,6 +13,9 @@ export function checkpointState({ state, env }: Turn): CheckpointState {
     retryAtMs: 0,
     notBeforeMs:
       env.nowMs + Math.min(state.tuning.heartbeatMs, checkpointTuning(state.tuning).checkpointMs),
+    regularAtMs: 0,
+    recentMembers: new Set(),
+    earlierMembers: new Set(),
     lookedAtSize: -1,
     lookAtMs: 0,
     pausedUntilMs: 0,

@@ -15,6 +15,7 @@ import {
   buildCheckpoint,
   type CheckpointBase,
   checkpointQuorum,
+  minVoters,
   type Proposal,
   type ProposalRef,
   type Proposals,
@@ -38,11 +39,18 @@ import {
 import { decodeVector, encodeVector } from '../../replica/wire.ts';
 import { checkpointTuning } from '../contract/index.ts';
 import { isPublishingProof } from '../guarding/index.ts';
-import { currentMembers, seemsAlive } from '../members/index.ts';
+import { currentMembers, lastingAmong, seemsAlive } from '../members/index.ts';
 import { hasOwnQuorum } from '../register/index.ts';
 import { type ComputedProposalBase, hasUnadoptedCheckpoint, type Turn } from '../state/index.ts';
 import { queueIntent } from '../writes/index.ts';
 import { beginCheckpointAdoption } from './adopt.ts';
+import {
+  allowsEarlyCheckpoint,
+  hasLastingSupport,
+  isEarly,
+  isTooNewToVote,
+  wantsEarlyCheckpoint,
+} from './early.ts';
 import { isComputing, startJob } from './jobs.ts';
 import { checkpointState } from './state.ts';
 import { isCheckpointDue } from './status.ts';
@@ -57,6 +65,12 @@ const proposerDelayMs = 5_000;
  */
 const proposerDelaysPerRound = 6;
 
+/**
+ * That delay for an early checkpoint, per member, in milliseconds. It is short, because new ephemeral members may soon
+ * outnumber those that can vote.
+ */
+const earlyDelayPerMemberMs = 250;
+
 const noDeadline = Number.POSITIVE_INFINITY;
 
 /**
@@ -68,8 +82,14 @@ export function advanceVoting(turn: Turn, proposals: Proposals): number {
   const all = proposals.all();
   if (all.some((proposal) => adoptIfDecided(turn, proposal))) return noDeadline;
   const slice = checkpointState(turn);
-  if (all.length === 0 && !isCheckpointDue(turn)) return noDeadline;
-  if (env.nowMs < slice.notBeforeMs) return slice.notBeforeMs;
+  const early = isEarly(turn);
+  if (early && !allowsEarlyCheckpoint(turn)) {
+    cancelProposalTurn(turn);
+    return slice.regularAtMs;
+  }
+  if (!early && all.length === 0 && !isCheckpointDue(turn)) return noDeadline;
+  const notBeforeMs = Math.max(slice.notBeforeMs, early ? 0 : slice.regularAtMs);
+  if (env.nowMs < notBeforeMs) return notBeforeMs;
   if (isComputing(turn)) return noDeadline;
   if (!mayVote(turn)) return cancelProposalTurn(turn);
   const round = proposals.roundOf(state.member);
@@ -80,7 +100,11 @@ export function advanceVoting(turn: Turn, proposals: Proposals): number {
     supportedProposal && supportedProposal.round > (lastVote?.round ?? 0)
       ? supportedProposal
       : undefined;
-  if (newerProposal !== undefined && newerProposal.round >= round && isVoter(turn, newerProposal))
+  if (
+    newerProposal !== undefined &&
+    newerProposal.round >= round &&
+    mayVoteFor(turn, newerProposal)
+  )
     return publish(turn, [signVote(env.signer, state.network, newerProposal)]);
   const lockedProposal =
     newerProposal ?? (lastVote && canStillWin(turn, lastVote) ? lastVote : undefined);
@@ -218,6 +242,12 @@ function isVoter(turn: Turn, proposal: Proposal): boolean {
   return votersOf(turn, proposal)?.includes(turn.state.member) === true;
 }
 
+/** True if this node may vote for a proposal that a quorum supports. */
+function mayVoteFor(turn: Turn, proposal: Proposal): boolean {
+  if (!isVoter(turn, proposal)) return false;
+  return !isEarly(turn) || hasLastingSupport(turn, proposal, votersOf(turn, proposal) ?? []);
+}
+
 /**
  * True if this node may support the proposed checkpoint. `lockedProposal` is an earlier proposal that a quorum supported and
  * that binds this node. If it is given, only the same base qualifies. That base is not validated again, because it may
@@ -309,6 +339,34 @@ function mayBeCutOff(turn: Turn): boolean {
   return !currentMembers(turn).every((member) => seemsAlive(turn, member));
 }
 
+/** True if a checkpoint is due, and a quorum of these voters is likely to answer. */
+function isWorthProposing(turn: Turn, voters: readonly MemberId[]): boolean {
+  const early = isEarly(turn);
+  const isDue = early
+    ? voters.length >= minVoters && wantsEarlyCheckpoint(turn)
+    : isCheckpointDue(turn);
+  if (!isDue || mayBeCutOff(turn)) return false;
+  const willAnswer = (member: MemberId): boolean =>
+    seemsAlive(turn, member) && !(early && isTooNewToVote(turn, member));
+  return isQuorum(turn, voters, willAnswer);
+}
+
+/** How long this node leaves the round after `round` to other proposers. Only lasting members propose early. */
+function waitBeforeProposingMs(
+  turn: Turn,
+  voters: readonly MemberId[],
+  generation: number,
+  round: number,
+): number {
+  const rankAmong = (proposers: readonly MemberId[]): number =>
+    (proposers.indexOf(turn.state.member) + generation + round) % proposers.length;
+  const delayMs = delayBetweenProposersMs(turn);
+  if (!isEarly(turn))
+    return (rankAmong(voters) + (round > 0 ? proposerDelaysPerRound : 0)) * delayMs;
+  const turnsToWait = rankAmong(lastingAmong(turn, voters)) + (round > 0 ? 1 : 0);
+  return turnsToWait * Math.min(delayMs, earlyDelayPerMemberMs * voters.length);
+}
+
 /** Proposes a checkpoint in round `round + 1` if it is this node's turn. Returns the time of the next check. */
 function proposeIfDue(
   turn: Turn,
@@ -327,20 +385,14 @@ function proposeIfDue(
   // not answer a new round either.
   if (hasAnswered(state.member) && !isQuorum(turn, voters, hasAnswered))
     return cancelProposalTurn(turn);
-  if (!isCheckpointDue(turn) || mayBeCutOff(turn)) return cancelProposalTurn(turn);
-  if (!isQuorum(turn, voters, (member) => seemsAlive(turn, member)))
-    return cancelProposalTurn(turn);
+  if (!isWorthProposing(turn, voters)) return cancelProposalTurn(turn);
   const generation = (env.replica.checkpoint?.generation ?? 0) + 1;
   // Each new round restarts this node's wait before it proposes, but only up to one round past the last that it
   // supported. A faulty member could otherwise keep it waiting forever by proposing unacceptable rounds.
   const baseRound = Math.min(round, proposals.roundOf(state.member) + 1);
   if (slice.turn?.round !== baseRound) {
-    const rank = (voters.indexOf(state.member) + generation + baseRound) % voters.length;
-    const turnsToWait = rank + (baseRound > 0 ? proposerDelaysPerRound : 0);
-    slice.turn = {
-      round: baseRound,
-      atMs: env.nowMs + turnsToWait * delayBetweenProposersMs(turn),
-    };
+    const waitMs = waitBeforeProposingMs(turn, voters, generation, baseRound);
+    slice.turn = { round: baseRound, atMs: env.nowMs + waitMs };
   }
   if (env.nowMs < slice.turn.atMs) return slice.turn.atMs;
   const baseToPropose = lockedProposal

@@ -54,7 +54,7 @@ export interface Tuning {
   readonly neighbours: number;
   /** A checkpoint is due after this many new entries, plus one entry per member. Default: 1,024. */
   readonly checkpointEntries?: number;
-  /** The least time between two checkpoints. A departed member stays listed for four of them. Default: 6 hours. */
+  /** The least time between two checkpoints, unless many ephemeral members depart. Default: 6 hours. */
   readonly checkpointMs?: number;
 }
 

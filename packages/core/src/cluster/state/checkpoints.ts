@@ -92,6 +92,11 @@ export interface CheckpointState {
   retryAtMs: number;
   /** This node neither proposes nor votes on a checkpoint before this time. */
   notBeforeMs: number;
+  /** Before this time, the next checkpoint can only be an early one. */
+  regularAtMs: number;
+  /** The members at the last heartbeat, and at the one before. Both are empty in a cluster without ephemeral members. */
+  recentMembers: ReadonlySet<MemberId>;
+  earlierMembers: ReadonlySet<MemberId>;
   /** Since when a checkpoint has been due. */
   dueSinceMs?: number | undefined;
   /** When this node will propose a checkpoint, unless the voting round `round` ends in a decision first. */

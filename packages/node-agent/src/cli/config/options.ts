@@ -442,7 +442,7 @@ export const daemonOptions: readonly OptionSpec[] = [
   {
     key: 'checkpoint-interval',
     ...types.durationType,
-    help: 'the shortest time between two checkpoints; at least 1s',
+    help: 'the shortest time between two checkpoints, unless ephemeral hosts depart; at least 1s',
     otherwise: durationText(checkpointTuning({}).checkpointMs),
     field: 'tuning.checkpointMs',
   },
