@@ -170,11 +170,20 @@ export function awaitsMoreGuardians(node: NodeContext): boolean {
 
 /**
  * True while a joining node lacks the checkpoint that a peer reports. It knows only other joining nodes then. As its
- * guardians they would have to confirm that checkpoint, which they lack too.
+ * guardians they would have to confirm that checkpoint, which they lack too. An ephemeral node that has never heard
+ * of a lasting member is in that position before any peer reports a checkpoint.
  */
 function awaitsCheckpoint(turn: Turn): boolean {
-  const { state } = turn;
-  if (!storesRegisterAlone(state) || hasSynchronized(turn)) return false;
+  const { state, env } = turn;
+  if (!storesRegisterAlone(state)) return false;
+  const { checkpoint, members } = env.replica;
+  if (
+    checkpoint === undefined &&
+    isEphemeral(turn) &&
+    lastingAmong(turn, [...members.keys()]).length === 0
+  )
+    return true;
+  if (hasSynchronized(turn)) return false;
   return [...(state.checkpoints?.reports.values() ?? [])].some(({ id }) => id !== '');
 }
 
