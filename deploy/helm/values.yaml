@@ -6,7 +6,7 @@
 mode: primary
 
 # Each is NAME=CIDR[,KEY=VALUE...], as in docs/how-to/pools.md. An upgrade adds new pools and applies changed properties.
-# A pool cannot be removed, and its name, block and subnet cannot change. Its prefix can only grow.
+# A pool stays if you delete its line, and its name, block and subnet cannot change. Its prefix can only grow.
 pools:
   - default=10.244.0.0/16
 

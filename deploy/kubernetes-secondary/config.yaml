@@ -1,7 +1,7 @@
 # The options of every agent; docs/reference/cli.md lists them all.
 
 # The pools, each as NAME=CIDR[,KEY=VALUE...]. Applying this file again adds new pools and changes properties.
-# A pool cannot be removed, and its name, block and subnet cannot change. Its prefix can only grow.
+# A pool stays if you delete its line, and its name, block and subnet cannot change. Its prefix can only grow.
 pool:
   - lan=192.0.2.0/24,block=28,gateway=192.0.2.254,exclude=192.0.2.0/25,routes=none
   - storage=10.250.0.0/20,gateway=none,routes=none

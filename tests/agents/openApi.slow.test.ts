@@ -97,6 +97,13 @@ it('every response of the local API matches its OpenAPI document', async () => {
     const entry = Buffer.from(encodeEntry(signAddition(signer, addition))).toString('base64');
     await call('POST /v1/members', { entries: [entry] });
   }
+  await addPool('unused=10.73.0.0/24,disabled=true');
+  await until('the pool can be removed', () =>
+    call('GET /v1/pools/removal', { pool: 'unused', writer }),
+  );
+  await until('all confirm the level', () =>
+    call('POST /v1/pools/removal', { pool: 'unused', writer }),
+  );
   await addPool('named=10.72.0.0/24,block=32,sticky=10m');
 
   const allocator = must(openAllocator({ runDir, network: 'pods' }));

@@ -63,10 +63,10 @@ it('containers get addresses of an added pool on every node, also after the foun
     stderr: expect.stringContaining('pools more (10.79.0.0/22) and wide (10.79.0.0/16) overlap'),
   });
 
-  // A pool cannot be removed, so a warning about it needs confirmation.
+  // A warning about a new pool needs confirmation.
   expect(await cedar.cli('pool', 'add', 'small=10.82.0.0/26,block=26', ...key)).toMatchObject({
     code: 2,
-    stderr: expect.stringMatching(/single block.*\n.*cannot be removed.*\n.*--yes/),
+    stderr: expect.stringMatching(/single block.*\n.*--yes/),
   });
 
   await until('all three keep each register', async () => {

@@ -132,6 +132,21 @@ describe.skipIf(requires({ release: lastRelease }))('peers beside the last relea
       expect(await host.open(old)).toMatchObject({ error: { cause: 'storage-newer' } });
   });
 
+  it('remove a pool only after the upgrade, which then is final', async () => {
+    const hosts = await mixedCluster();
+    const [alder, , cedar] = hosts;
+    must(await alder.peer.setPool('unused=10.246.0.0/22,block=24,disabled=true'));
+    expect(await alder.peer.removePool('unused')).toMatchObject({
+      error: { cause: 'too-old', message: expect.stringContaining('Upgrade cedar,') },
+    });
+    for (const library of [old, current]) for (const host of hosts) must(await host.open(library));
+
+    await until('the pool is removed', async () => (await alder.peer.removePool('unused')).ok);
+    await expectWorking(hosts);
+    expect(cedar.peer.agent.pools().map(({ name }) => name)).toEqual(['pods']);
+    expect(await cedar.open(old)).toMatchObject({ error: { cause: 'storage-newer' } });
+  });
+
   it('admit a lasting peer of this build', async () => {
     const [alder, birch] = [await Host.create('alder'), await Host.create('birch')];
     must(await alder.open(old, { create: true, pools: [smallPool] }));

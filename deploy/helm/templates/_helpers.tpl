@@ -74,7 +74,7 @@ securityContext:
 # The options of every agent; docs/reference/cli.md lists them all.
 
 # The pools, each as NAME=CIDR[,KEY=VALUE...]. Applying this file again adds new pools and changes properties.
-# A pool cannot be removed, and its name, block and subnet cannot change. Its prefix can only grow.
+# A pool stays if you delete its line, and its name, block and subnet cannot change. Its prefix can only grow.
 pool:
 {{- range .Values.pools }}
   - {{ toYaml . }}

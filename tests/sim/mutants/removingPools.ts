@@ -27,7 +27,11 @@ export const poolRemovalMutants: readonly Mutant[] = [
     says: "the keystone's owner removes a pool although another member has an open block",
     situation: 'removalInPartition',
     patches: [
-      { file: keystoneFile, search: '!beginsEpoch(body) ||', replace: 'true ||' },
+      {
+        file: keystoneFile,
+        search: 'hasGathered(turn, name);',
+        replace: "!ofUse(estateOf(turn.state).holdings, name, 'committed').length;",
+      },
       { file: estateFile, search: 'if (isRemoved(requested) &&', replace: 'if (false &&' },
     ],
   },

@@ -32,7 +32,7 @@ export function overlappingPoolAdvice(
   const useWholePool = `write ${poolText} on every host, which is the whole pool ${pool.name}`;
   if (others.length > 0) return useWholePool;
   if (covers(subnet, pool.prefix))
-    return `${useWholePool}, or permanently widen that pool with \`hedgerow pool grow ${pool.name} ${text}\``;
+    return `${useWholePool}, or widen that pool with \`hedgerow pool grow ${pool.name} ${text}\``;
   if (isRoutedByHost(config)) return useWholePool;
   // A LAN's prefix length is not the user's to choose.
   return `it is a part of pool ${pool.name} (${poolText}): name that pool in \`ipam.pools\` instead, and this LAN with its gateway in \`ipam.subnets\``;

@@ -5,7 +5,7 @@
 
 export { autoBlockLength } from './blockSize.ts';
 export { durationText, parseDuration } from './duration.ts';
-export { isRemnant, isRemoved } from './epochs.ts';
+export { isRemnant } from './epochs.ts';
 export { chainPools } from './fallbacks.ts';
 export { namedRangesIn, withNamedRanges } from './namedRanges.ts';
 export {

@@ -46,13 +46,14 @@ export function createPoolFiles(
   sources: () => Pick<Host, keyof PoolSources | 'runDirectory'>,
 ): PoolFiles {
   let [isComplete, isFencePublished] = [false, true];
-  /** The withheld and held addresses that were last reported to the reducer, by pool name. */
+  /** The withheld and held addresses that were last reported to the reducer, by pool name and epoch. */
   const lastInputs = new Map<string, string>();
   const adoptingPrefixes = new Set<Prefix>();
-  function notifyReducer({ file: { name }, withheld, held }: PoolPublication): void {
+  function notifyReducer({ file: { name, epoch = 0 }, withheld, held }: PoolPublication): void {
     const inputFingerprint = [...withheld, ...held.map((each) => `held ${each}`)].join();
-    if (inputFingerprint === (lastInputs.get(name) ?? '')) return;
-    lastInputs.set(name, inputFingerprint);
+    const key = `${name} ${epoch}`;
+    if (inputFingerprint === (lastInputs.get(key) ?? '')) return;
+    lastInputs.set(key, inputFingerprint);
     sources().shell.dispatch({ type: 'withheld', pool: name, prefixes: withheld, held });
   }
   function write(): boolean {

@@ -54,7 +54,7 @@ export function createLayout({ files, root, place, pools, restMs }: Layout): Res
 }
 
 /**
- * Removes the files of pools that an earlier member of this machine had, and this cluster lacks. Plugins then allocate
+ * Removes the files of pools that were removed, or that an earlier member of this machine had. Plugins then allocate
  * nothing from them, while existing containers keep their addresses and can still be deleted.
  */
 function removeStalePoolFiles(files: Files, place: RunPlace, pools: readonly Pool[]): FileError {

@@ -1,7 +1,7 @@
 /**
  * Compares the pools that a configuration declares with those of the cluster. Like `kubectl apply`, it also knows the previous
  * declaration, so it resets only what was declared before. A property that was only ever set by `hedgerow pool set` stays.
- * A pool can neither be removed nor shrink, but an earlier declaration must still be accepted, because tools roll back to it.
+ * A declaration neither removes nor shrinks a pool, but an earlier declaration must still be accepted, because tools roll back to it.
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { covers, formatPrefix, prefixOf, subtract } from '@hedgerow/core/address';
@@ -90,7 +90,7 @@ export function unrevertedPoolWarnings(
   return existing.flatMap(({ name, prefix, grownFrom, disabled }) => {
     const pool = declared.find((each) => each.name === name);
     if (pool === undefined && applied.has(name) && !disabled)
-      return `Pool ${name} is no longer listed, but stays: a pool cannot be removed. To stop its use, list it with disabled=true.`;
+      return `Pool ${name} is no longer listed, but stays, because a typo must not remove a pool. To remove it, run "hedgerow pool disable ${name}", and then "hedgerow pool rm ${name}".`;
     if (pool !== undefined && grownFrom?.includes(pool.prefix))
       return `Pool ${name} is listed as ${pool.prefix}, but stays ${prefix}: a pool cannot shrink. To limit it, list a range.`;
     return [];

@@ -1,4 +1,4 @@
-/** Keeps routed pools off the addresses that Kubernetes itself needs. A pool cannot be removed, and its routes would hide them. */
+/** Keeps routed pools off the addresses that Kubernetes itself needs. A pool's routes would hide them. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import {
   type Address,

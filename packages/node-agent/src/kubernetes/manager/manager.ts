@@ -229,6 +229,10 @@ async function applyConfiguredPools(
     const grown = step.isWider ? await widenPool(manager, step, signer) : ok(undefined);
     if (!grown.ok && grown.error.code !== 'same') return grown;
     const done = await (step.changes === undefined ? addPool : changePool)(manager, step, signer);
+    if (!done.ok && done.error.code === 'removed') {
+      manager.warnOnce(done.error.message);
+      continue;
+    }
     if (!done.ok && done.error.code !== 'same') return done;
     applied.set(step.pool.name, step.spec);
     const annotations = { [appliedPoolsAnnotation]: [...applied.values()].join('\n') };
@@ -276,7 +280,7 @@ async function addPool(
 ): Promise<Result<unknown>> {
   if (signer === undefined) return refuseMissingKey(manager, `add pool ${pool.name}`);
   const { context, client, log } = manager;
-  const query = { pool: spec, writer: signer.member };
+  const query = { pool: spec, writer: signer.member, source: 'declared' } as const;
   // The search for live addresses comes last, because only Kubernetes can name a pod.
   const fetchPlan = () =>
     callAgent(context.config.run, 'GET /v1/pools/addition', { ...query, live: 'ignore' });

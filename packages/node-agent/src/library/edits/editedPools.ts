@@ -37,7 +37,7 @@ export async function applyEditedPools(
   });
 }
 
-/** Checks the whole edit first, because an added or widened pool is permanent. */
+/** Checks the whole edit first, because undoing it would neither remove nor shrink a pool. */
 async function checkEdit(
   { kind, check }: PoolEditor,
   specs: readonly string[],
@@ -71,7 +71,7 @@ async function applySteps(
 }
 
 function planEdits(
-  { agent, membership }: RunningMember,
+  { agent, membership, log }: RunningMember,
   kind: PoolKind,
   specs: readonly string[],
   lastSpecs: readonly string[],
@@ -89,10 +89,16 @@ function planEdits(
   if (omitted !== undefined)
     return refuse(
       'bad-pool',
-      `Pool ${omitted.name} was listed at the last start, and cannot be removed. To retire it, list it with disabled=true.`,
+      `Pool ${omitted.name} was listed at the last start, and omitting it does not remove it. To retire it, list it with disabled=true.`,
     );
   const steps: string[] = [];
   for (const spec of specs.filter((each) => !lastSpecs.includes(each))) {
+    // An earlier release of the program still lists a pool that was removed since, and must neither add it nor fail.
+    const addition = agent.planAddition(kind.complete(spec), agent.member, true);
+    if (!addition.ok && addition.error.code === 'removed') {
+      log?.warn({}, addition.error.message);
+      continue;
+    }
     const wanted = parse(spec);
     const isSame = ({ name }: Pool): boolean => name === wanted.name;
     const [last, founded] = [lastPools.find(isSame), foundedPools.find(isSame)];

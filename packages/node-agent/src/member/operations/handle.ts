@@ -15,6 +15,7 @@ import { drainMethods } from './drains.ts';
 import { createMethodContext, refuseStopped } from './guard.ts';
 import { memberMethods } from './members.ts';
 import { poolChangeMethods } from './poolChanges.ts';
+import { poolRemovalMethods } from './poolRemoval.ts';
 import { poolMethods } from './pools.ts';
 import { reconnectMethods } from './reconnect.ts';
 import { statusMethods } from './status.ts';
@@ -47,6 +48,7 @@ export function agentHandle(
     ...memberMethods(context),
     ...poolMethods(context),
     ...poolChangeMethods(context),
+    ...poolRemovalMethods(context),
     ...disputeMethods(context),
     ...checkpointMethods(context),
     ...drainMethods(context),

@@ -27,8 +27,10 @@ export function drainReport(parts: Dependencies): DrainReport {
 }
 
 function progressOf({ env, shell }: Dependencies, member: MemberId): DrainedMember {
-  const { view, registers, members } = env.replica;
-  const owned = view.pools.reduce((sum, pool) => sum + (view.shares(pool).get(member) ?? 0n), 0n);
+  const { view, pools, registers, members } = env.replica;
+  const owned = pools.current
+    .keys()
+    .reduce((sum, pool) => sum + (view.shares(pool).get(member) ?? 0n), 0n);
   return {
     ...namedMember(env, member),
     isConnected: member === shell.state.member || shell.state.peers.get(member)?.connected === true,

@@ -54,11 +54,11 @@ export function filterOwnedAddresses(
   member: MemberId,
   addresses: readonly string[],
 ): readonly string[] {
-  const { view } = env.replica;
+  const { view, pools } = env.replica;
   const owned = validAddresses(addresses).filter((address) =>
-    view.pools.some(
-      (pool) => view.lookup(pool, formatPrefix(hostPrefix(address)))?.owner === member,
-    ),
+    pools.current
+      .keys()
+      .some((pool) => view.lookup(pool, formatPrefix(hostPrefix(address)))?.owner === member),
   );
   return owned.map(formatAddress);
 }

@@ -1,6 +1,8 @@
 /** Collects the inputs of the kernel's desired state that come from the cluster. */
+
 import { isDraining } from '@hedgerow/core/internal/cluster';
 import { isFenceInForce } from '@hedgerow/core/internal/fence';
+import { isRemnant } from '@hedgerow/core/internal/pool';
 import type { StoredNode } from '../../member/runtime/parts.ts';
 import { isInFirstMigration, type KernelInputs } from '../index.ts';
 
@@ -45,5 +47,5 @@ function confirmedHoldings({ env, shell: { state } }: Node): KernelInputs['holdi
   if (!state.booted && state.blocks.size === 0) return undefined;
   const { registers, admissions } = env.replica;
   if (registers.isGone(state.member) || admissions.isRevoked(state.member)) return [];
-  return state.register.value.estate.holdings;
+  return state.register.value.estate.holdings.filter((each) => !isRemnant(each));
 }

@@ -19,6 +19,7 @@ import {
   openState,
 } from '../../../member/store/index.ts';
 import { AgentEnabledForwarding, clearKernel } from '../../../network/index.ts';
+import { publishedState } from '../../../network/published.ts';
 import { waitForForwarding } from '../../../network/setup/forwardingWait.ts';
 import { networkMtu } from '../../../network/setup/networkMtu.ts';
 import { withDockerNames } from '../../../runtimes/commands/dockerNames.ts';
@@ -99,7 +100,7 @@ export function realNode(
     waitForForwarding: () => waitForForwarding(run, timeoutMs),
     networkMtu: () => withRetry(() => networkMtu(run, timeoutMs)),
     removeRouting: (cluster) =>
-      clearKernel(cluster, readRunDirPools(run), new AgentEnabledForwarding(run, readBootId())),
+      clearKernel(cluster, routedPools(run), new AgentEnabledForwarding(run, readBootId())),
     removeRunDirectory: () => removeDurably(run, { recursive: true }),
     archive: (directory) => archiveNodeState(config, directory),
   };
@@ -180,4 +181,14 @@ async function countDurableAddresses(run: string): Promise<number> {
   if (!status.ok || status.value.peers.every((peer) => peer.gone)) return all.value.length;
   const durableOnlyPools = new Set(status.value.sharedNames?.pools.map(({ name }) => name));
   return all.value.filter(({ pool }) => !durableOnlyPools.has(pool)).length;
+}
+
+/** The pools that may have routes in the kernel. A removed pool loses its file a moment before its routes. */
+function routedPools(run: string): readonly Pick<Pool, 'prefix'>[] {
+  const { pools = [], removedPools = [] } = publishedState(run)?.state ?? {};
+  const known = readRunDirPools(run);
+  const others = [...pools, ...removedPools].filter(
+    (each) => !known.some(({ prefix }) => prefix === each),
+  );
+  return [...known, ...others.map((prefix) => ({ prefix }))];
 }
