@@ -111,25 +111,17 @@ function heirHasHoldDown(sim: Simulator): string | undefined {
   return checkGeneration(cluster, 0);
 }
 
-/** Workers that were removed without `now` keep their ranges when they are retired, and a later `now` frees those. */
-function pinsOutlastRetirement(sim: Simulator): string | undefined {
+/** Workers that were removed without `now` stay listed, until a later `now` frees their ranges. */
+function workersKeepPins(sim: Simulator): string | undefined {
   const cluster = startPeers(sim, 3);
   const workers = passBatch(sim, cluster, { now: false });
-  for (let batch = 0; batch < 4; batch += 1) passBatch(sim, cluster);
-  const { replica } = nodeAt(cluster, 0);
-  if (!workers.every(({ member }) => replica?.checkpoint?.base.tombstones.has(member)))
-    return setupFailed;
-  const heldDown = (): number =>
-    cluster.registers
-      .of(nodeAt(cluster, 0).member)[0]
-      ?.holdings.filter(({ use }) => use === 'resting').length ?? 0;
-  if (heldDown() !== batchSize) return `${heldDown()} ranges of retired workers are in hold-down`;
+  const problem = checkGeneration(cluster, 0);
   for (const worker of workers) remove(cluster, worker, true);
   wait(cluster, 10_000);
-  return (
-    cluster.violation?.message ??
-    (heldDown() > 0 ? `${heldDown()} ranges stay in hold-down` : undefined)
+  const isHeldDown = cluster.nodes.some(({ member }) =>
+    cluster.registers.of(member)[0]?.holdings.some(({ use }) => use === 'resting'),
   );
+  return problem ?? (isHeldDown ? 'ranges stay in hold-down' : checkGeneration(cluster, 1));
 }
 
 /** A worker sleeps through six generations, and then takes another range. */
@@ -173,7 +165,7 @@ export const earlyCheckpointSituations = {
   lastingMemberDeparts,
   lastingMemberIsOff,
   heirHasHoldDown,
-  pinsOutlastRetirement,
+  workersKeepPins,
   workerSleeps,
   grantStaysInFlight,
 };

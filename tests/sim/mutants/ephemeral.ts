@@ -51,7 +51,7 @@ export const ephemeral: readonly Mutant[] = [
       'earlyRetirement',
       'early checkpoints retire a lasting member',
       earlyFile,
-      '!retainsLastingMember(turn) && ',
+      '!needsFullRetention(turn) && ',
       '',
     ),
   ),

@@ -9,7 +9,7 @@
 import type { Proposal } from '../../checkpoint/index.ts';
 import type { MemberId } from '../../crypto/index.ts';
 import { retentionGenerations } from '../../replica/fold.ts';
-import { createPinCheck } from '../blocks/index.ts';
+import { createPinCheck, departedPins } from '../blocks/index.ts';
 import { checkpointTuning } from '../contract/index.ts';
 import { currentAcceptor } from '../guarding/index.ts';
 import { currentMembers, isEphemeral, lastingAmong, seemsAlive } from '../members/index.ts';
@@ -31,7 +31,7 @@ export function allowsEarlyCheckpoint(turn: Turn): boolean {
   const { checkpointEntries } = checkpointTuning(turn.state.tuning);
   if (newDepartures(turn) < Math.max(1, Math.floor(checkpointEntries / entriesPerDeparture)))
     return false;
-  return !retainsLastingMember(turn) && !knowsDelayedGrant(turn) && !hasTimedHoldDown(turn);
+  return !needsFullRetention(turn) && !knowsDelayedGrant(turn) && !hasTimedHoldDown(turn);
 }
 
 /**
@@ -77,12 +77,19 @@ function newDepartures(turn: Turn): number {
   return departedMembers(turn).filter((member) => !ended?.has(member)).length;
 }
 
-/** True while a member that was lasting, or was force-forgotten, has not been listed for all its generations. */
-function retainsLastingMember(turn: Turn): boolean {
+/**
+ * True while a departed member that an operator may have to name again has not been listed for all its generations: one
+ * that was lasting, was force-forgotten, or still pins blocks.
+ */
+function needsFullRetention(turn: Turn): boolean {
   const { checkpoint, registers } = turn.env.replica;
   const generation = checkpoint?.generation ?? 0;
+  const pinning = new Set(departedPins(turn.env).map(({ member }) => member));
   return departedMembers(turn)
-    .filter((member) => !isEphemeral(turn, member) || registers.isOverridden(member))
+    .filter(
+      (member) =>
+        !isEphemeral(turn, member) || registers.isOverridden(member) || pinning.has(member),
+    )
     .map((member) => checkpoint?.base.ended.get(member) ?? generation)
     .some((since) => generation - since < retentionGenerations);
 }
@@ -105,7 +112,7 @@ function knowsDelayedGrant(turn: Turn): boolean {
 
 /**
  * True if this node has space in a hold-down that a timer will end. Until then its former owner should stay listed: it may
- * still run, and report that. Pinned blocks need no such time, because their pins outlast a retirement.
+ * still run, and report that. A pinned block may stay in hold-down forever, so it does not count.
  */
 function hasTimedHoldDown(turn: Turn): boolean {
   const isPinned = createPinCheck(turn);
