@@ -147,9 +147,13 @@ it("one warning counts the dead workers, until the guide's controller has remove
   const { removeLostWorkers } = await import(dirOf('controller.mjs'));
   const remaining = () =>
     a.agent.members().flatMap(({ name, ephemeral, isGone }) => (ephemeral && !isGone ? name : []));
+  const [lost = ''] = remaining().filter((name) => !['rebooting', 'alive'].includes(name));
+  await until('a worker is removed without `now`', async () => (await a.remove(lost)).ok);
+  const heldBy = () => must(a.pools())[0]?.removedPeers.map(({ name }) => name);
+  await until('it keeps its range', () => heldBy()?.join() === lost);
   await until('the controller has removed the lost workers', async () => {
     await removeLostWorkers(a, async () => ['rebooting', 'alive']);
-    return remaining().length === 2;
+    return remaining().length === 2 && heldBy()?.length === 0;
   });
   expect(remaining().sort()).toEqual(['alive', 'rebooting']);
   await until('their ranges are free', () => must(a.pools())[0]?.used === 5);
