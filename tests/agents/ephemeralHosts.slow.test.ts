@@ -1,4 +1,6 @@
 // Hosts that join with `--ephemeral`, through the commands and real agents.
+import { renameSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
 import { createHome, createNode } from '../support/testNode.ts';
@@ -43,4 +45,24 @@ it('a host keeps its mark, and its death costs one line of status', async () => 
       expect.stringContaining('1 ephemeral host is unreachable (worker)'),
     ]);
   }
+});
+
+it('forget removes a host that never started, with a key from outside the state directory', async () => {
+  const home = createHome(cleanup);
+  const [a, worker] = [await createNode(cleanup, home, 'a'), await createNode(cleanup, home, 'w')];
+  const token = await a.init('default=10.87.0.0/22');
+  await a.start(...flags).untilReady();
+  expect(await worker.cli('join', '--ephemeral', token)).toMatchObject({ code: 0 });
+  const id = (await worker.cli('key')).stdout.trim();
+  const keyFile = join(home, 'moved.key');
+  renameSync(join(home, 'a/state/authority.key'), keyFile);
+
+  const advice = expect.stringContaining(`hedgerow forget ${id} --authority-key FILE`);
+  expect(await a.cli('forget', id, '--yes')).toMatchObject({ code: 1, stderr: advice });
+  const forget = () => a.cli('forget', id, '--yes', '--authority-key', keyFile);
+  const { code, stderr } = await forget();
+  expect({ code, stderr }).toEqual({ code: 0, stderr: expect.stringContaining('never started') });
+  expect(stderr).not.toMatch(/hold-down|24/);
+  expect(JSON.parse((await a.cli('member', 'ls', '--json')).stdout)).toHaveLength(1);
+  expect(await forget()).toMatchObject({ code: 0 });
 });

@@ -57,6 +57,8 @@ export interface ForgetReport {
     readonly forceWith: readonly string[];
     /** This is false if only the member's own disk stores its register. */
     readonly hasGuardians: boolean;
+    /** Present if the member never started. It owns nothing, and an authority's revocation removes it. */
+    readonly isUnstarted?: true;
     /** Without new contact, a guardian may count the member as running for this many more milliseconds. */
     readonly contactLeftMs?: number;
   };

@@ -1,6 +1,7 @@
 /** `hedgerow forget` and `hedgerow leave`: remove a member from the cluster permanently. */
 import { existsSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
+import type { Signer } from '@hedgerow/core/internal/crypto';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
 import type { GiveUpOrder } from '@hedgerow/core/internal/entries';
 import { type CallArguments, callAgent, type WithBase64Signature } from '../../api/index.ts';
@@ -27,6 +28,7 @@ import {
   keyNeededAdvice,
   storedKeyPath,
 } from '../forgetAdvice.ts';
+import { loadRevoker, revokeUnstarted } from '../forgetUnstarted.ts';
 import { waitBeforeRetry, waitForContactExpiry } from '../forgetWait.ts';
 import { checkRemoteLeave, waitUntilAbleToLeave } from '../leaveCheck.ts';
 import { followLeave, hasNoContainers } from '../leaveProgress.ts';
@@ -104,7 +106,10 @@ export const forget: CommandSpec = {
       )
       .option(...releaseDurableFlag)
       .option('--timeout <time>', 'how long to wait for the result, such as 30s or 5m', '1m');
-    addAuthorityOptions(command, 'authority key; on an operator host, only --unsafe needs it');
+    addAuthorityOptions(
+      command,
+      'authority key; on an operator host, only --unsafe and a host that never started need it',
+    );
   },
   async run(context) {
     const { config, command } = context;
@@ -142,6 +147,8 @@ export const forget: CommandSpec = {
 interface Removal {
   readonly targets: ForgetReports;
   readonly request: CallArguments<'POST /v1/forget'>[0];
+  /** The authority that first revokes a host that never started. */
+  readonly revoker?: Signer | undefined;
 }
 
 /** Checks all members, prints what will happen to them, and asks once for confirmation. It changes nothing. */
@@ -156,12 +163,9 @@ async function confirmRemovals(
   if (stillRunning !== undefined) return refuseConnected(context, nameOrId(stillRunning));
   const removals: Removal[] = [];
   for (const targets of unsafe ? [plans] : plans.map((each): ForgetReports => [each])) {
-    const orders = await prepareOrders(context, targets, durable);
-    if (!orders.ok) return orders;
-    removals.push({
-      targets,
-      request: { member: targets[0].member, now, ...durable, ...orders.value },
-    });
+    const removal = await prepareRemoval(context, targets, durable);
+    if (!removal.ok) return removal;
+    removals.push(removal.value);
   }
   const affectedPlans = plans.filter(({ isGone }) => unsafe || now || !isGone);
   if (unsafe)
@@ -176,6 +180,22 @@ async function confirmRemovals(
   if (yes || affectedPlans.length === 0) return ok(removals);
   const confirmation = await confirm(io, affectedPlans.map(nameOrId).join(' '));
   return confirmation.ok ? ok(removals) : confirmation;
+}
+
+async function prepareRemoval(
+  context: CommandContext,
+  targets: ForgetReports,
+  durable: { readonly releaseDurable?: number },
+): Promise<Result<Removal>> {
+  const { now = false, unsafe = false } = context.command.opts<Flags>();
+  const [first] = targets;
+  const request = { member: first.member, now, ...durable };
+  if (!unsafe && first.preview?.isUnstarted) {
+    const revoker = await loadRevoker(context, first);
+    return revoker.ok ? ok({ targets, request, revoker: revoker.value }) : revoker;
+  }
+  const orders = await prepareOrders(context, targets, durable);
+  return orders.ok ? ok({ targets, request: { ...request, ...orders.value } }) : orders;
 }
 
 /** Refuses to forget a connected member. A peer of `openRanges` leaves only through its program. */
@@ -206,11 +226,13 @@ async function removeAll(
 
 async function forgetTargets(
   context: CommandContext,
-  { targets, request }: Removal,
+  { targets, request, revoker }: Removal,
   named: readonly string[],
   timeoutMs: number,
 ): Promise<Result<readonly ForgetReport[]>> {
   const { config } = context;
+  const revoked = revoker && (await revokeUnstarted(context, request.member, revoker, timeoutMs));
+  if (revoked?.ok === false) return revoked;
   const started = await callAgent(config.run, 'POST /v1/forget', request);
   if (!started.ok) return started;
   const reports: ForgetReport[] = [];

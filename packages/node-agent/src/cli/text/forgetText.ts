@@ -17,6 +17,8 @@ export function forgetPlanText(
   now: boolean,
   releaseDurable?: number,
 ): string {
+  if (report.preview?.isUnstarted)
+    return `Forget ${memberLabel(report)}: it joined but never started, and owns no addresses. Its key is revoked permanently.`;
   const keepsDurable = report.keepsDurable === true && !releaseDurable;
   const name = nameOrId(report);
   return [

@@ -50,7 +50,12 @@ import { answeringMembers } from '../status/waiting.ts';
 import { voteOf } from '../vote.ts';
 import { findMember } from './findMember.ts';
 import { type MethodContext, parseFlags } from './guard.ts';
-import { isRevokedUnstarted, removeIfUnstarted, unstartedRevoker } from './unstarted.ts';
+import {
+  isRevokedUnstarted,
+  isUnstarted,
+  removeIfUnstarted,
+  unstartedRevoker,
+} from './unstarted.ts';
 
 /** The parts that `forget` and `leave` use. */
 export type DepartureDeps = StatusSources &
@@ -137,6 +142,7 @@ function forgetPreview(
     ...(running && { obstacle: running, forceObstacle: running }),
     forceWith: forceWith.map((each) => commandLineName(env.replica.members, each)),
     hasGuardians,
+    ...(isUnstarted(parts, member) && { isUnstarted: true }),
     ...(contactLeftMs > 0 && { contactLeftMs }),
   };
 }

@@ -18,11 +18,17 @@ export function isRevokedUnstarted(parts: Deps, member: MemberId): boolean {
   return [...view.ownedBy(member)].length === 0 && plannedActions(parts, member).length === 0;
 }
 
+/** True for a member that never started, and that a revocation would remove. */
+export function isUnstarted(parts: Deps, member: MemberId): boolean {
+  if (parts.env.replica.members.has(member) || parts.shell.state.peers.get(member)?.connected)
+    return false;
+  return plannedActions(parts, member).includes('revoke');
+}
+
 /** The authority with which this node removes the member. Undefined if the member has started, or this node lacks the key. */
 export function unstartedRevoker(parts: Deps, member: MemberId): Signer | undefined {
-  const { admissions, members } = parts.env.replica;
-  if (members.has(member) || parts.shell.state.peers.get(member)?.connected) return undefined;
-  if (!plannedActions(parts, member).includes('revoke')) return undefined;
+  if (!isUnstarted(parts, member)) return undefined;
+  const { admissions } = parts.env.replica;
   const key = loadAuthorityKey(authorityKeyPath(parts.options.stateDir));
   const isCurrent = key.ok && admissions.authorities.current.includes(key.value.member);
   return isCurrent ? signerOf(key.value) : undefined;
