@@ -120,7 +120,9 @@ describe.skipIf(requires({ release: lastRelease }))('peers beside the last relea
     expect(await joinWith(oneUse)).toMatchObject(tooOld('Upgrade the host at 127.0.0.1'));
     must(await alder.open(current));
     expect(await joinWith(oneUse)).toMatchObject(tooOld('Upgrade cedar,'));
-    await until('a new token names cedar too', () => alder.peer.agent.members().every(({ connected }) => connected));
+    await until('a new token names cedar too', () =>
+      alder.peer.agent.members().every(({ connected }) => connected),
+    );
     const beside = await joinWith(must(await alder.peer.invite()));
     expect(JSON.stringify(beside).match(/Upgrade \w+/g)).toEqual(['Upgrade cedar']);
     expect(birch.peer.agent.members()).toHaveLength(3);

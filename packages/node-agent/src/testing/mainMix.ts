@@ -27,7 +27,12 @@ import {
 } from './drains/checkers.ts';
 import { drainActions, drainEvents } from './drains/events.ts';
 import { durableActions, durableNamesWorkload, removeDurableHolder } from './durable.ts';
-import { ephemeralActions, ephemeralBatch, hasEphemeralMembers } from './ephemeral.ts';
+import {
+  ephemeralActions,
+  ephemeralBatch,
+  hasController,
+  hasEphemeralMembers,
+} from './ephemeral.ts';
 import { forgetAfterEvent } from './forgetAfter.ts';
 import { drawsHostRanges, namedRangeActions, nameRange } from './hostRanges.ts';
 import { devicePool } from './nameLog/pool.ts';
@@ -218,7 +223,7 @@ export function mainMix(seed: number): ReturnType<Preset> {
       drainsCompleteChecker(),
       cordonGuardiansChecker(),
     ],
-    checkpoints: { entries: 20, everyMs: Math.round(random.scaled(5_000, 120_000)) },
+    checkpoints: { entries: 20, everyMs: drawCheckpointIntervalMs(seed, random) },
     countsWaiters: true,
     probesHoldDowns: true,
     founders: has('twoFounders') ? 2 : 1,
@@ -244,6 +249,13 @@ export function mainMix(seed: number): ReturnType<Preset> {
     ],
   };
   return { script: { seed, nodes, lastsMs: runDurationMs, isDrawn: true, events }, options };
+}
+
+/** A run with a controller gets the longest interval, which leaves room for early checkpoints. */
+function drawCheckpointIntervalMs(seed: number, random: Random): number {
+  const longestMs = 120_000;
+  const drawnMs = Math.round(random.scaled(5_000, longestMs));
+  return hasController(seed) ? longestMs : drawnMs;
 }
 
 /**
