@@ -31,8 +31,8 @@ interface HostFindings {
   readonly foreign: ForeignMachines;
   /** Addresses that are live on this host without a claim. */
   readonly held: readonly HeldAddress[];
-  /** Addresses that Docker's own allocator uses on this host, in the space of other members. */
-  readonly usedByDocker: readonly Address[];
+  /** Like `held`, but in the space of other members. This node announces them. */
+  readonly inOtherSpace: readonly HeldAddress[];
   /** Conflicts between the pools and this host. */
   readonly warnings: readonly Condition[];
   /** The alarms for containers that have the address of a member's host. */
@@ -50,7 +50,7 @@ export interface FindingsStore extends HostFindings {
   setLocalNetwork(near: LocalNetwork): void;
   setForeign(foreign: ForeignMachines): void;
   setHeld(held: readonly HeldAddress[]): void;
-  setUsedByDocker(addresses: readonly Address[]): void;
+  setInOtherSpace(found: readonly HeldAddress[]): void;
   setWarnings(warnings: readonly Condition[]): void;
   setHostConflicts(alarms: readonly Alarm[]): void;
 }
@@ -69,7 +69,7 @@ export async function openFindings(
     addresses: localNetwork.addresses,
     foreign: loadForeignMachines(state, log),
     held: loadHeldAddresses(state, log, bootId),
-    usedByDocker: [] as readonly Address[],
+    inOtherSpace: [] as readonly HeldAddress[],
     warnings: [] as readonly Condition[],
     hostConflicts: [] as readonly Alarm[],
     currentNetwork: (): LocalNetwork => withCurrentAddresses(findings.localNetwork),
@@ -85,8 +85,8 @@ export async function openFindings(
     setHeld(found: readonly HeldAddress[]): void {
       findings.held = found;
     },
-    setUsedByDocker(found: readonly Address[]): void {
-      findings.usedByDocker = found;
+    setInOtherSpace(found: readonly HeldAddress[]): void {
+      findings.inOtherSpace = found;
     },
     setWarnings(found: readonly Condition[]): void {
       findings.warnings = found;
