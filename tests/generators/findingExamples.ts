@@ -144,7 +144,6 @@ export const findingExamples: Examples<FindingArguments> = {
   },
   isolation: {
     'open-pool': [{ network: 'the Podman network back', closed: 'back', open: 'back6' }],
-    unmanaged: [{ pools: ['back'] }],
   },
   'dns-lookup': {
     failed: [{ origin: 'this host', detail: 'ECONNREFUSED' }],

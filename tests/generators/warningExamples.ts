@@ -69,6 +69,10 @@ export const warningExamples: Examples<OverlapArguments & WarningArguments> = {
     disk: [{ path: '/var/lib/hedgerow', longestMs: 2000 }],
     'event-loop': [{ longestMs: 4200 }],
   },
+  unisolated: {
+    unmanaged: [{ pool: 'back' }],
+    'no-rules': [{ pool: 'back', detail: 'nft is not installed' }],
+  },
   'names-unverified': { awaited: [{}], refused: [{}] },
   'ranges-unknown': { replaced: [{ member: 'ID', name: 'birch' }] },
   'state-removed': { database: [{ path: '/var/lib/hedgerow/hedgerow.db' }] },

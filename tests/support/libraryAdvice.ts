@@ -16,7 +16,7 @@ type Examples = Record<string, Record<string, readonly Record<string, unknown>[]
 /** The codes that only the parts of a host raise. A new code counts as one that the library can meet. */
 const hostsOnly = new Set(
   `duplicate wiped hold-down pieces handover run-directory migration held blind route route-refused forwarding
-   overlap stale-routes foreign vm-migration no-pool forget-paused forgotten-host server-down dns-incomplete dns-conflict dns-copies`.split(
+   overlap stale-routes foreign vm-migration no-pool unisolated forget-paused forgotten-host server-down dns-incomplete dns-conflict dns-copies`.split(
     /\s+/,
   ),
 );

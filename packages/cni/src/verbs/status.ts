@@ -133,6 +133,12 @@ function checkPool(
   const poolWithoutFence = withoutFence(pool);
   if (allocatesNothing(poolWithoutFence)) {
     if (!options.notReadyWhenFull) return ok(undefined);
+    if (pool.isUnisolated)
+      return cniError(
+        'notAvailable',
+        `this host cannot isolate pool ${pool.name}`,
+        'see `hedgerow status`',
+      );
     const state = pool.isDisabled ? 'is disabled' : 'allocates no address automatically';
     return cniError('notAvailable', `pool ${pool.name} ${state}`, 'see `hedgerow pool ls`');
   }

@@ -158,6 +158,7 @@ export {
   type OpenPool,
   parsePoolFile,
   poolInZone,
+  poolWithoutIsolation,
   withoutFence,
 } from './layout/poolFile.ts';
 export {

@@ -55,6 +55,10 @@ export interface WarningArguments {
     'large-blocks': AffectedVms & { readonly bits: number };
   };
   'no-pool': { zone: { readonly zone: string; readonly detail: string } };
+  unisolated: {
+    unmanaged: { readonly pool: string };
+    'no-rules': { readonly pool: string; readonly detail: string };
+  };
   'mixed-kinds': { hosts: { readonly members: readonly string[] } } & Record<
     'pool' | 'peers',
     { readonly members: readonly string[]; readonly pool: string }
@@ -258,6 +262,24 @@ export const warningsIn = (say: Terms): Catalogue<WarningArguments, Wording> => 
         remedy:
           'Restart the agent in another zone, or run `hedgerow pool set POOL zone+=ZONE`. ' +
           "On Kubernetes, the agent's pod copies the Node's label topology.kubernetes.io/zone only when it is created: set the label, then delete that pod",
+      }),
+    },
+  },
+  unisolated: {
+    title: 'This host cannot isolate a pool',
+    severity: 'warning',
+    impact:
+      'The host allocates no address in that pool. Other pools may reach the containers that it already has there.',
+    steps: applyRemedySteps,
+    runbook: 'docs/how-to/pools.md#isolate-a-pool',
+    messages: {
+      unmanaged: ({ pool }) => ({
+        message: `this host allocates nothing in the isolated pool ${pool}, because its agent manages neither routes nor forwarding`,
+        remedy: `Restart the agent with \`--forwarding on\`, or run \`hedgerow pool set ${pool} isolated=false\``,
+      }),
+      'no-rules': ({ pool, detail }) => ({
+        message: `this host allocates nothing in the isolated pool ${pool}, because it cannot write the firewall rules: ${detail}`,
+        remedy: `Install or repair nftables, or run \`hedgerow pool set ${pool} isolated=false\``,
       }),
     },
   },

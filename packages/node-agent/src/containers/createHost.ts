@@ -6,6 +6,7 @@ import type { FeatureTasks } from '../member/feature.ts';
 import type { Parts } from '../member/runtime/parts.ts';
 import { rangePools } from '../member/runtime/poolKinds.ts';
 import { openFindings } from './findings.ts';
+import { setIsolationObstacle } from './isolation.ts';
 import { hostAllocations } from './localAllocations.ts';
 import { openRunDirectory } from './openRunDirectory.ts';
 import { createPoolFiles, publicationsOf } from './poolFiles.ts';
@@ -80,10 +81,22 @@ function createWatchers(parts: WatchedHost): Watchers {
   };
 }
 
+/** The feature that manages firewall rules reports its own obstacles. */
+function closeUnmanagedPools(parts: WatchedHost): void {
+  if (parts.routing === undefined) setIsolationObstacle(parts, { cause: 'unmanaged' });
+}
+
 function hostOrder(parts: WatchedHost): Required<FeatureTasks> {
   const { hints, lan, names, networks } = parts.watchers;
   return {
-    beforeReducer: [logAllocations(parts), keepPreviousAddresses(parts), hints, lan, names],
+    beforeReducer: [
+      { start: () => closeUnmanagedPools(parts) },
+      logAllocations(parts),
+      keepPreviousAddresses(parts),
+      hints,
+      lan,
+      names,
+    ],
     afterReducer: [
       { start: names.check },
       networks,

@@ -33,6 +33,8 @@ interface HostFindings {
   readonly held: readonly HeldAddress[];
   /** Like `held`, but in the space of other members. This node announces them. */
   readonly inOtherSpace: readonly HeldAddress[];
+  /** Why this host cannot separate isolated pools from the others. */
+  readonly isolationObstacle: IsolationObstacle | undefined;
   /** Conflicts between the pools and this host. */
   readonly warnings: readonly Condition[];
   /** The alarms for containers that have the address of a member's host. */
@@ -51,6 +53,7 @@ export interface FindingsStore extends HostFindings {
   setForeign(foreign: ForeignMachines): void;
   setHeld(held: readonly HeldAddress[]): void;
   setInOtherSpace(found: readonly HeldAddress[]): void;
+  setIsolationObstacle(obstacle: IsolationObstacle | undefined): void;
   setWarnings(warnings: readonly Condition[]): void;
   setHostConflicts(alarms: readonly Alarm[]): void;
 }
@@ -70,6 +73,7 @@ export async function openFindings(
     foreign: loadForeignMachines(state, log),
     held: loadHeldAddresses(state, log, bootId),
     inOtherSpace: [] as readonly HeldAddress[],
+    isolationObstacle: loadIsolationObstacle(state),
     warnings: [] as readonly Condition[],
     hostConflicts: [] as readonly Alarm[],
     currentNetwork: (): LocalNetwork => withCurrentAddresses(findings.localNetwork),
@@ -87,6 +91,9 @@ export async function openFindings(
     },
     setInOtherSpace(found: readonly HeldAddress[]): void {
       findings.inOtherSpace = found;
+    },
+    setIsolationObstacle(found: IsolationObstacle | undefined): void {
+      findings.isolationObstacle = found;
     },
     setWarnings(found: readonly Condition[]): void {
       findings.warnings = found;
@@ -179,6 +186,32 @@ export function storeForeignMachines(
       dynamicMachines.length === 0 ? undefined : formatMachines(dynamicMachines),
   });
   if (!stored.ok) log.warn({}, `cannot store the foreign machines: ${stored.error.message}`);
+}
+
+const isolationNoteName = 'isolation-obstacle';
+
+/** The agent manages no firewall rules, or cannot write them. */
+export type IsolationObstacle =
+  { readonly cause: 'unmanaged' } | { readonly cause: 'no-rules'; readonly detail: string };
+
+/** The note is the obstacle's `detail`, or else its cause. Without a readable note, this start finds the obstacle again. */
+function loadIsolationObstacle({ store }: OpenedState): IsolationObstacle | undefined {
+  const note = store.note(isolationNoteName);
+  if (!note.ok || note.value === undefined) return undefined;
+  return note.value === 'unmanaged'
+    ? { cause: note.value }
+    : { cause: 'no-rules', detail: note.value };
+}
+
+/** Stores the obstacle, or that there is none. */
+export function storeIsolationObstacle(
+  { store }: OpenedState,
+  log: Log,
+  obstacle: IsolationObstacle | undefined,
+): void {
+  const text = obstacle?.cause === 'no-rules' ? obstacle.detail : obstacle?.cause;
+  const stored = store.putNotes({ [isolationNoteName]: text });
+  if (!stored.ok) log.warn({}, `cannot store whether pools are isolated: ${stored.error.message}`);
 }
 
 /** True if the pool's current fence says that containers of the old allocator may have this address. */

@@ -11,7 +11,7 @@ import {
   prefixOf,
   subtract,
 } from '@hedgerow/core/address';
-import { poolInZone } from '@hedgerow/core/internal/claims';
+import { poolInZone, poolWithoutIsolation } from '@hedgerow/core/internal/claims';
 import { type FencedPool, fitIntoPoolFile, withFence } from '@hedgerow/core/internal/fence';
 import { type Pool, withNamedRanges } from '@hedgerow/core/internal/pool';
 import { isRangeGateway } from '@hedgerow/core/internal/ranges';
@@ -139,7 +139,9 @@ function publicationOf(
   zone: string,
 ): PoolPublication {
   const machines = machinesForPoolFile(pool, unavailable, blocks);
-  const poolExcludingMachines = poolInZone(withExclusions(pool, machines), zone);
+  const isClosed = unavailable.some(({ cause }) => cause === 'unisolated');
+  const servedPool = isClosed ? poolWithoutIsolation(pool) : pool;
+  const poolExcludingMachines = poolInZone(withExclusions(servedPool, machines), zone);
   const held = prefixesWithCause(unavailable, 'held');
   const heldPrefixesInFile = fitIntoPoolFile(poolExcludingMachines, mergePrefixes(held), blocks);
   const fenced = prefixesWithCause(unavailable, 'fenced');

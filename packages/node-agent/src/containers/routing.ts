@@ -11,8 +11,11 @@ export interface Routing {
   readonly firewallWritten: Promise<void>;
   /** Undefined unless the agent writes the routes to other members. */
   readonly probeRoutes: ProbeRoutes | undefined;
-  /** Resolves when a routing daemon can announce this host's blocks. Undefined if none does. */
-  exportBlocks(): Promise<void> | undefined;
+  /**
+   * Resolves when a block of this pool may open: a routing daemon can announce it, and the agent has tried to isolate the pool.
+   * Undefined if the pool needs neither.
+   */
+  prepareBlock(pool: string): Promise<void> | undefined;
 }
 
 /** The temporary routes over which the hold-down probe reaches the host of a former owner. */

@@ -167,6 +167,8 @@ function whyExcluded(
   const pool = readPool(files, place, name);
   if (pool === undefined || !isAllExcluded(pool, excluded)) return undefined;
   if (pool.outsideZone !== undefined) return zoneAdvice;
+  if (pool.isUnisolated)
+    return `run its agent with \`--forwarding on\` and a working \`nft\`, or run \`hedgerow pool set ${name} isolated=false\``;
   if (pool.isDisabled === true)
     return `a disabled pool allocates no new addresses: use another pool, or run \`hedgerow pool enable ${name}\``;
   if (allocatesNothing(withoutFence(pool))) {
@@ -191,6 +193,8 @@ export function allocatesNothing(pool: OpenPool): boolean {
 export function restrictedPoolRefusal(pool: OpenPool, isRequested: boolean): Refused | undefined {
   if (pool.outsideZone !== undefined)
     return refuseInPool(pool, 'no-space', outsideZoneText([pool]));
+  if (pool.isUnisolated)
+    return refuseInPool(pool, 'no-space', `this host cannot isolate pool ${pool.name}`);
   if (pool.isDisabled === true)
     return refuseInPool(pool, 'no-space', `pool ${pool.name} is disabled`);
   if (isRequested || !allocatesNothing(withoutFence(pool))) return undefined;

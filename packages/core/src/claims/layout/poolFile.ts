@@ -47,6 +47,8 @@ export interface OpenPool extends BookPool {
   readonly grownFrom?: readonly string[];
   /** Present if the pool does not serve this node: the node's zone, or '', and those of the pool. The pool is then disabled too. */
   readonly outsideZone?: { readonly node: string; readonly pool: readonly string[] };
+  /** Present if this node cannot isolate the pool. The pool is then disabled too. */
+  readonly isUnisolated?: true;
 }
 
 /** A file is malformed, or has another layout version. */
@@ -114,6 +116,7 @@ function readPoolFile(text: string): Result<OpenPool, FileRefusal> {
     ...stickyMsField,
     ...grownFromField,
     ...readZones(object.value),
+    ...(object.value.unisolated === true && { isUnisolated: true }),
   };
   if (gateway === undefined && exclude === undefined) return ok(pool);
   const router = readGateway(gateway);
@@ -136,6 +139,11 @@ export function poolInZone<P extends Pool>(pool: P, nodeZone: string): P {
   // Omit the pool's fields that this node does not need, so that `pool.json` stays within its size limit.
   if (pool.zone.includes(nodeZone)) return { ...pool, zone: undefined };
   return { ...pool, range: undefined, static: undefined, disabled: true, nodeZone };
+}
+
+/** An isolated pool as a node that cannot isolate it writes it to `pool.json`: marked as disabled, with that reason. */
+export function poolWithoutIsolation<P extends Pool>(pool: P): P {
+  return pool.disabled ? pool : { ...pool, disabled: true, unisolated: true };
 }
 
 function readZones({

@@ -222,11 +222,6 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
     /^warning the Docker network back .* do: run "hedgerow pool set back6 isolated=true"/,
   ],
   [
-    'isolation',
-    { pools: dualStack, agent: { status: { ...status, routes: 'none' } }, kernel: undefined },
-    /^warning .* does not isolate pool back do: .*--forwarding on/,
-  ],
-  [
     'packets',
     { packets: [{ label: 'pods', repair: 'repair it', failure: 'no bridge', paths: [] }] },
     /^problem pods cannot attach .*no bridge do: repair it/,

@@ -3,11 +3,17 @@ import { outsideZoneText } from '@hedgerow/core/internal/claims';
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import { outsideZoneField } from '../../member/status/zones.ts';
 import type { Host } from '../host.ts';
+import { isolationWarnings } from '../isolation.ts';
 
-/** The warnings about the host's networks, foreign machines and zone. */
+/** The warnings about the host's networks, foreign machines, zone and isolated pools. */
 export function warningsOfHost(host: Host): readonly Condition[] {
   const { warnings, foreign } = host.findings;
-  return [...warnings, ...foreign.warnings, ...noPoolForZoneWarnings(host)];
+  return [
+    ...warnings,
+    ...foreign.warnings,
+    ...noPoolForZoneWarnings(host),
+    ...isolationWarnings(host),
+  ];
 }
 
 /** Warns if no pool serves this node, which usually means that its zone is missing or misspelled. */

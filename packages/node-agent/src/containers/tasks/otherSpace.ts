@@ -37,7 +37,11 @@ export async function findInOtherSpace(
   await eachInTurns([...(unseen === undefined ? [] : findings.inOtherSpace), ...live], (each) => {
     const { address, text, where } = each;
     const pool = pools.find(({ prefix }) => contains(prefixOf(prefix), address));
-    if (pool && isUnprotected(parts, pool, address) && !isOwnerLocal(parts, pool, address, inNamespaces))
+    if (
+      pool &&
+      isUnprotected(parts, pool, address) &&
+      !isOwnerLocal(parts, pool, address, inNamespaces)
+    )
       found.set(text, { pool: pool.name, address, text, where });
   });
   return found;

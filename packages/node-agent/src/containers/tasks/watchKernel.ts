@@ -156,7 +156,12 @@ async function updateHeldAddresses(
     find: typeof findUnclaimedAddresses,
     list: 'held' | 'inOtherSpace',
   ): Promise<readonly HeldAddress[]> =>
-    confirmChanges(() => parts.findings[list], (scan) => find(parts, scan), observed, readAgain);
+    confirmChanges(
+      () => parts.findings[list],
+      (scan) => find(parts, scan),
+      observed,
+      readAgain,
+    );
   const inOtherSpace = await confirm(findInOtherSpace, 'inOtherSpace');
   const held = await confirm(findUnclaimedAddresses, 'held');
   if (!watch.isRunning) return;

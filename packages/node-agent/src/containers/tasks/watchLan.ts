@@ -113,8 +113,8 @@ export function watchLan(parts: Dependencies, { kernel, telling }: TaskDependenc
       const scans = Promise.all([
         kernel.check(true),
         needsLanScan && awaitWithTimeout(parts, scan(true)),
-        // Export the route first. Otherwise a crash could leave containers starting in a block that is never announced.
-        parts.routing?.exportBlocks(),
+        // Write the route and rules first. Otherwise a crash could leave containers starting in a block without them.
+        parts.routing?.prepareBlock(pool),
       ]);
       detach(scans.then(() => isStopped || open()));
     },

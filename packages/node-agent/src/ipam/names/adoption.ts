@@ -21,6 +21,7 @@ const adoptableCauseTexts: Partial<Record<UnavailableCause, string>> = {
   fenced: 'is behind the fence of a migration',
   'outside-range': "is outside the pool's ranges",
   disabled: 'is in a disabled pool',
+  unisolated: 'is in a pool that this host cannot isolate',
 };
 
 const unadoptableCauseTexts: Partial<Record<UnavailableCause, string>> = {

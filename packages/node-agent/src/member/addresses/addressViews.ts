@@ -98,6 +98,8 @@ export function explainUnavailable(pool: Pool, unavailable: UnavailablePrefix): 
       return `its owner is outside the zones of pool ${pool.name}`;
     case 'disabled':
       return `pool ${pool.name} is disabled`;
+    case 'unisolated':
+      return `its owner cannot isolate pool ${pool.name}; \`hedgerow status\` there says why`;
     case 'hold-down':
       return 'it is in hold-down, because its previous owner was forgotten';
     case 'static':

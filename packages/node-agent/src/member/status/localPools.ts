@@ -61,6 +61,7 @@ export function unavailableOnNode(sources: PoolSources, pool: Pool): readonly Un
     memberHosts,
     foreign: findings?.foreign.machines ?? [],
     held: findings?.held ?? [],
+    isolationObstacle: findings?.isolationObstacle,
   });
 }
 

@@ -39,6 +39,7 @@ const categoryByCause = {
   closed: 'withheld',
   'outside-zone': 'withheld',
   disabled: 'withheld',
+  unisolated: 'withheld',
   'hold-down': 'heldDown',
   static: 'static',
 } as const;
@@ -75,6 +76,8 @@ export interface PoolFacts {
   readonly foreign: readonly { address: Address; mac: string; device: string }[];
   /** The addresses that are live on this host without a claim. */
   readonly held: readonly { address: Address; where: string }[];
+  /** Present if this host cannot separate isolated pools from the others. */
+  readonly isolationObstacle?: object | undefined;
 }
 
 /** The addresses that were found in use on the machine or on its networks. */
@@ -83,6 +86,7 @@ export interface MachineFindings {
   readonly localNetwork: { readonly routers: readonly Address[] };
   readonly foreign: { readonly machines: PoolFacts['foreign'] };
   readonly held: PoolFacts['held'];
+  readonly isolationObstacle?: PoolFacts['isolationObstacle'];
   /** Reads the addresses of the machine's interfaces again. */
   readAddresses(): void;
 }
@@ -126,9 +130,15 @@ export function unavailablePrefixes(pool: Pool, facts: PoolFacts): readonly Unav
     ...withCause('closed', mergedPrefixes(holdings.filter(({ isClosed }) => isClosed))),
     ...withCause('outside-zone', servesZone(pool, zone) ? [] : mergedPrefixes(holdings)),
     ...withCause('disabled', pool.disabled ? [poolPrefix] : []),
+    ...withCause('unisolated', isUnisolated(pool, facts) ? [poolPrefix] : []),
     ...withCause('hold-down', mergedPrefixes(holdings.filter(({ use }) => use === 'resting'))),
     ...withCause('static', statics.flatMap(prefixesOf)),
   ].filter(({ prefix }) => overlaps(prefix, poolPrefix));
+}
+
+/** True if the pool asks for an isolation that this host cannot provide. No host filters a pool with `routes=none`. */
+export function isUnisolated(pool: Pool, facts: Pick<PoolFacts, 'isolationObstacle'>): boolean {
+  return pool.isolated === true && pool.routes !== 'none' && facts.isolationObstacle !== undefined;
 }
 
 function withCause(cause: PlainCause, prefixes: readonly Prefix[]): readonly UnavailablePrefix[] {

@@ -4,6 +4,7 @@ import { defaultRunDir } from '@hedgerow/core/internal/claims';
 import type { ClusterEvent, Waiting } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { waiting } from '@hedgerow/core/internal/diagnostics';
+import { setIsolationObstacle } from '../../containers/isolation.ts';
 import { areSameNetworks } from '../../containers/networks/networks.ts';
 import { routedHostHealth } from '../../containers/status/health.ts';
 import type { WatchedHost } from '../../containers/watchers.ts';
@@ -30,6 +31,8 @@ export function openNetwork(host: WatchedHost): Feature {
     onNetworks(networks) {
       if (!areSameNetworks(networks, findings.localNetwork.networks)) watchers.networks.check();
     },
+    onSeparation: (detail) =>
+      setIsolationObstacle(host, detail === undefined ? undefined : { cause: 'no-rules', detail }),
   });
   if (routes === undefined)
     return { tasks: () => ({ afterReducer: [{ start: () => detach(removeLeftovers(host)) }] }) };
@@ -38,7 +41,10 @@ export function openNetwork(host: WatchedHost): Feature {
     writesRoutes,
     firewallWritten: routes.firewallWritten,
     probeRoutes: routesToPeers ? createProbeRoutes(routes, routes.tunnel) : undefined,
-    exportBlocks: () => (exportsBlocks ? routes.settled() : undefined),
+    prepareBlock(pool) {
+      const isIsolated = host.pools.some(({ name, isolated }) => name === pool && isolated);
+      return exportsBlocks || isIsolated ? routes.settled() : undefined;
+    },
   };
   return new ManagedNetwork(host, routes);
 }

@@ -3,9 +3,9 @@ import type { Facts } from '../../cli/doctor/facts.ts';
 import { type Finding, okFinding } from '../../cli/doctor/findings.ts';
 import { networkFault } from './messages.ts';
 
-/** Reports an agent that writes no rules, and each network that joins an isolated pool with an open one. */
+/** Reports each network that joins an isolated pool with an open one. */
 export function checkIsolation(facts: Facts): readonly Finding[] {
-  const { pools, agent, kernel, cni, runtimes = [] } = facts;
+  const { pools, kernel, cni, runtimes = [] } = facts;
   const isolated = pools.filter((pool) => pool.isolated).map(({ name }) => name);
   if (isolated.length === 0) return [];
   const networks = [
@@ -25,9 +25,7 @@ export function checkIsolation(facts: Facts): readonly Finding[] {
         })
       : [];
   });
-  if (agent.status?.routes === 'none' && kernel === undefined)
-    faults.push(networkFault('isolation', 'unmanaged', { pools: isolated }));
-  // `checkKernel` reports missing rules.
+  // `checkKernel` and the agent's warnings report missing rules.
   const hasRules = kernel?.every(
     ({ part }) => part !== 'rules between pools' && part !== 'packet filter',
   );

@@ -84,7 +84,6 @@ export interface NetworkFindingArguments {
   };
   isolation: {
     'open-pool': Network & { readonly closed: string; readonly open: string };
-    unmanaged: { readonly pools: readonly string[] };
   };
   'kernel-module': { missing: WithRemedy & { readonly module: string } };
 }
@@ -300,10 +299,6 @@ export const networkFindings: Catalogue<NetworkFindingArguments, Wording> = {
       'open-pool': ({ network, closed, open }) => ({
         message: `${network} uses the isolated pool ${closed}, but other pools reach its containers at their addresses of pool ${open}`,
         remedy: `run "hedgerow pool set ${open} isolated=true" or, if other networks use that pool, give this network one of its own`,
-      }),
-      unmanaged: ({ pools }) => ({
-        message: `this agent manages neither routes nor forwarding, so this host does not isolate pool ${pools.join(' and ')}`,
-        remedy: 'restart the agent with --forwarding on',
       }),
     },
   },

@@ -17,10 +17,13 @@ import { deviceExists } from '../tunnel/device.ts';
 export class IncompleteFilterError extends Error {
   /** True if the tunnel's port may be open to other machines. */
   readonly lacksTunnelFilter: boolean;
+  /** True if the table was written with the rules between pools. */
+  readonly hasSeparation: boolean;
 
-  constructor(message: string, lacksTunnelFilter: boolean) {
+  constructor(message: string, lacksTunnelFilter: boolean, hasSeparation = false) {
     super(message);
     this.lacksTunnelFilter = lacksTunnelFilter;
+    this.hasSeparation = hasSeparation;
   }
 }
 
@@ -104,6 +107,7 @@ async function writeSupportedSections(
   throw new IncompleteFilterError(
     `the kernel refuses the ${refused.join(' and the ')}: ${failure.message}`,
     tunnel !== undefined && !supported.includes(tunnel.filter),
+    supported.some((section) => section === state.separation),
   );
 }
 
