@@ -6,6 +6,7 @@ import { encodeEntry, signProperties } from '@hedgerow/core/internal/entries';
 import { type Agent, type AgentOptions, loadAuthority, must } from '@hedgerow/node-agent';
 import { openAllocator } from '@hedgerow/node-agent/allocator';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { neededDiskConfirmation } from '../../packages/node-agent/src/cli/diskOverride.ts';
 import { withFlagNames } from '../../packages/node-agent/src/cli/flagNames.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { callCni } from '../support/cni.ts';
@@ -320,6 +321,38 @@ test('a restored sole member recovers later durable allocations from its run dir
   sole = await start(cleanup, { ...options, bootId: randomUUID() });
   expect(new Set(must(await sole.listDurable()))).toEqual(new Set(kept));
   expect(losses(sole)).toEqual([]);
+});
+
+test('a restored host of two chooses no durable address until an operator confirms its disk', async () => {
+  const options = optionsOf('first');
+  let first = await foundAndStart(cleanup, options, 'lan=10.64.0.0/24');
+  const second = await joinAndStart(cleanup, optionsOf('second'), must(first.createToken()));
+  const allocate = (name: string, ...requested: string[]) =>
+    first.allocateDurable({ name, pools: ['lan'], requested, waitMs });
+  async function restart(more: Partial<AgentOptions>, meanwhile?: () => void): Promise<void> {
+    await first.stop();
+    meanwhile?.();
+    first = await start(cleanup, { ...options, bootId: randomUUID(), ...more });
+    must(await first.untilReady());
+  }
+  must(await second.untilReady());
+  const early = must(await allocate('early'));
+  await restart({}, () => cpSync(options.stateDir, `${home}/first/snapshot`, { recursive: true }));
+  const [printer] = must(await allocate('printer'));
+  await restart({}, () => {
+    rmSync(options.stateDir, { recursive: true });
+    cpSync(`${home}/first/snapshot`, options.stateDir, { recursive: true });
+  });
+  const refusal = { error: { code: 'restored', message: expect.stringContaining('`alone`') } };
+  expect(await allocate('new')).toMatchObject(refusal);
+  await restart({});
+  expect(neededDiskConfirmation(first.status())).toEqual({ ok: true, value: 'alone' });
+  expect(await allocate('new')).toMatchObject(refusal);
+  expect(must(await allocate('early'))).toEqual(early);
+  must(await allocate('printer', printer?.address ?? ''));
+  await restart({ alone: true });
+  await restart({});
+  expect(must(await allocate('new'))).not.toMatchObject([{ address: printer?.address }]);
 });
 
 test('400 concurrent durable allocations on two nodes get different addresses', async () => {

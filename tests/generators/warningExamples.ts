@@ -120,6 +120,7 @@ export const warningExamples: Examples<OverlapArguments & WarningArguments> = {
   },
   'server-down': { start: [{ option: 'http', detail: 'EADDRINUSE' }] },
   'state-copied': { unconfirmed: [{ members: ['birch'] }] },
+  'durable-unverified': { restored: [{}] },
   'peer-unconfirmed': { 'machine-changed': [{ members: ['birch'] }] },
   'few-keys': { one: [{}], two: [{}] },
 };

@@ -74,6 +74,7 @@ export interface WarningArguments {
   };
   'state-removed': { database: { readonly path: string } };
   'state-copied': { unconfirmed: { readonly members: readonly string[] } };
+  'durable-unverified': { restored: NoArguments };
   'peer-unconfirmed': { 'machine-changed': { readonly members: readonly string[] } };
   'forgotten-host': {
     /** `containers` lists the first of `count`. `duplicated` has the addresses that a member has allocated again. */
@@ -427,6 +428,21 @@ export const warningsIn = (say: Terms): Catalogue<WarningArguments, Wording> => 
         message:
           'the state directory was copied, moved or restored, so this host withholds votes until other hosts confirm it',
         remedy: `Start or upgrade ${joinNames(members)}, or repair the network. ${startAloneAdvice(say)}`,
+      }),
+    },
+  },
+  'durable-unverified': {
+    title: 'A restored host may lack durable addresses',
+    severity: 'warning',
+    impact: 'The host chooses no address for a new durable name.',
+    steps: applyRemedySteps,
+    risk: risks.alone,
+    runbook: 'docs/runbooks/restored-disk.md#new-durable-names-are-refused',
+    messages: {
+      restored: () => ({
+        message:
+          'the state directory was copied, moved or restored, and no other host knows the durable addresses that were allocated since',
+        remedy: `Record any that devices have${say.either(' with `hedgerow addr add NAME --address ADDRESS --adopt`', ' by adopting them')}. Then ${say.startOnceWith} \`alone\``,
       }),
     },
   },

@@ -14,17 +14,26 @@ const peerConfirmationCauses: ReadonlySet<string> = new Set([
 
 /** The override that this node waits for, if any. Code: `quarantined`, if a confirmation is unsafe or cannot help. */
 export function neededDiskConfirmation(status: Status): Result<DiskConfirmation | undefined> {
-  const { alarms, waiting, notices = [], recovery = [] } = status;
+  const { alarms, recovery = [] } = status;
   if (recovery.some(({ action }) => action === 'adopt')) return ok('adopt');
   const obstacle = alarms.find(({ code }) =>
     ['clone', 'forgotten', 'revoked', 'rolled-back', 'frozen'].includes(code),
   );
   if (obstacle !== undefined)
     return refuse('quarantined', `Cannot confirm this disk: ${obstacle.message}`);
-  const awaitsPeers =
+  return ok(awaitsPeers(status) || mayLackDurable(status) ? 'alone' : undefined);
+}
+
+/** True if the node waits for other hosts to confirm its disk. */
+export function awaitsPeers({ waiting, notices = [] }: Status): boolean {
+  return (
     waiting.some(({ code, cause = '' }) => code === 'start' && peerConfirmationCauses.has(cause)) ||
-    notices.some(({ code, cause }) => code === 'state-copied' && cause === 'unconfirmed');
-  return ok(awaitsPeers ? 'alone' : undefined);
+    notices.some(({ code, cause }) => code === 'state-copied' && cause === 'unconfirmed')
+  );
+}
+
+function mayLackDurable({ notices = [] }: Status): boolean {
+  return notices.some(({ code }) => code === 'durable-unverified');
 }
 
 /** Refuses an override that the node does not wait for. Codes: `quarantined`, `not-confirmed`. */

@@ -32,6 +32,7 @@ import { hostAnnouncing } from './announcing.ts';
 import { ContainerBlocks } from './blocks.ts';
 import { chooseBootId } from './bootId.ts';
 import { type Durable, openDurable } from './durable/feature.ts';
+import type { RestoreCheck } from './durable/restore.ts';
 import { runLocation } from './locations.ts';
 import { containerMethods } from './methods.ts';
 import { stopAddTimings } from './rundir/addTimings.ts';
@@ -65,6 +66,8 @@ export function containers({ isBesideAgent = false }: ContainersOptions = {}): F
     checkState: ({ store }, { stateDir }) => checkNoPeerState(stateDir, store),
     async open(parts, hasRun) {
       const feature = new Containers(parts, isBesideAgent);
+      const loaded = feature.restore.load();
+      if (!loaded.ok) return loaded;
       const opened = await feature.openHost(hasRun);
       return opened.ok ? ok(feature) : opened;
     },
@@ -74,6 +77,7 @@ export function containers({ isBesideAgent = false }: ContainersOptions = {}): F
 /** The running feature. */
 export class Containers implements Feature {
   readonly blocks: ContainerBlocks;
+  readonly restore: RestoreCheck;
   /** Undefined while the member has no run directory. */
   host: WatchedHost | undefined;
   announcing: Announcing = {};
@@ -94,6 +98,7 @@ export class Containers implements Feature {
     this.#parts = parts;
     this.#kinds = new KindWatcher(parts);
     this.#durable = openDurable(parts, () => this.host);
+    this.restore = this.#durable.restore;
     this.blocks = new ContainerBlocks(
       parts,
       () => this.host,
@@ -229,6 +234,7 @@ export class Containers implements Feature {
     const { env, state } = this.#parts;
     return [
       ...(this.host ? warningsOfHost(this.host) : lostStateWarnings(this.#parts)),
+      ...this.restore.warnings(this.#durable.addresses.bound.size > 0),
       ...ignoredRangeWarnings(this.#parts),
       ...this.#kinds.warnings,
       ...(isFull ? unlistedRangeWarnings(env, state.key.member) : []),

@@ -97,7 +97,7 @@ export interface DurableMethods {
    * node's disk and on a quorum of its guardians, or, in a `durable=only` pool, on a majority of the voters.
    * Repeating the call returns the same addresses, in the order of `pools`.
    *
-   * Codes: those of `allocate`, `not-ready`, `leaving`, `limit`, `storage-...`, and `unconfirmed`. After
+   * Codes: those of `allocate`, `not-ready`, `leaving`, `limit`, `restored`, `storage-...`, and `unconfirmed`. After
    * `unconfirmed` or `stopped`, the allocation may still take effect: repeat the call, or release the name.
    */
   allocateDurable(request: DurableRequest): Promise<Result<readonly DurableAllocation[]>>;

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { callAgent, type DiskConfirmation } from '../../api/index.ts';
 import { waitUntil } from '../../support/waitUntil.ts';
-import { neededDiskConfirmation } from '../diskOverride.ts';
+import { awaitsPeers, neededDiskConfirmation } from '../diskOverride.ts';
 import { confirm, printResult } from '../output.ts';
 import type { CommandSpec } from './types.ts';
 
@@ -21,6 +21,10 @@ const confirmationPrompts: Readonly<Record<DiskConfirmation, string>> = {
     'such as those of hosts that joined after it was made.',
   ].join('\n'),
 };
+
+/** Replaces the prompt of `alone` once the other hosts have confirmed what they can. */
+const durablePrompt =
+  'You confirm that "hedgerow addr ls" lists every durable address that this host has allocated. It may allocate a missing one again.';
 
 /** `hedgerow confirm-disk` asks for confirmation, and has the running agent restart its node with the override. */
 export const confirmDisk: CommandSpec = {
@@ -42,7 +46,8 @@ export const confirmDisk: CommandSpec = {
         { confirmed: false },
         () => 'This disk needs no confirmation; nothing was changed.',
       );
-    io.err(confirmationPrompts[override]);
+    const isForDurable = override === 'alone' && !awaitsPeers(status.value);
+    io.err(isForDurable ? durablePrompt : confirmationPrompts[override]);
     if (!command.opts<{ yes?: boolean }>().yes) {
       const confirmation = await confirm(io, 'confirm-disk');
       if (!confirmation.ok) return confirmation;

@@ -10,11 +10,13 @@ import type { WatchedHost } from '../watchers.ts';
 import { withPoolChoice } from './choice.ts';
 import { durableMethods } from './methods.ts';
 import { openDurableAddresses } from './open.ts';
+import { RestoreCheck } from './restore.ts';
 import { createDurableTask, type DurableTask } from './task.ts';
 
 /** What a feature needs to keep durable addresses. */
 export interface Durable {
   readonly addresses: DurableAddresses;
+  readonly restore: RestoreCheck;
   /** Check it after each step of the reducer. */
   readonly task: DurableTask;
   /** The methods for durable names, in the pools with blocks and in the `durable=only` pools. */
@@ -25,9 +27,10 @@ export interface Durable {
 export function openDurable(parts: Parts, currentHost: () => WatchedHost | undefined): Durable {
   const addresses = openDurableAddresses(parts, currentHost, () => task.check());
   const task = createDurableTask(addresses);
+  const restore = new RestoreCheck(parts);
   const { departures, env, options, shell } = parts;
   const node = {
-    ...{ departures, env, options, shell },
+    ...{ departures, env, options, restore, shell },
     durable: addresses,
     get host() {
       return currentHost();
@@ -38,6 +41,7 @@ export function openDurable(parts: Parts, currentHost: () => WatchedHost | undef
   };
   return {
     addresses,
+    restore,
     task,
     methods(stopSignal, earlier) {
       const perNode = withPoolChoice(node, durableMethods(node, task, stopSignal));

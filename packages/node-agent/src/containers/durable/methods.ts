@@ -33,11 +33,13 @@ import { eachInTurns } from '../../support/turns.ts';
 import { addressLocation } from '../locations.ts';
 import type { DurableAddresses } from '../rundir/durable.ts';
 import { type ClaimDeps, claimAddress } from './claim.ts';
+import type { RestoreCheck } from './restore.ts';
 import type { DurableTask } from './task.ts';
 
 type Dependencies = ClaimDeps &
   Pick<Parts, 'departures' | 'env' | 'shell'> & {
     readonly durable: DurableAddresses;
+    readonly restore: RestoreCheck;
     /** The pools of the host's containers. */
     readonly pools: readonly Pool[];
   };
@@ -287,6 +289,8 @@ async function claimMissingAddresses(
     // The slot is outdated if the name gained or lost an inherited address while this call waited.
     if (key !== durableKey(name) || withChosenBinding(parts, slot).id !== id)
       return refuse('unconfirmed', unconfirmedMessage);
+    const choiceCheck = requested.length === 0 ? parts.restore.checkChoice() : ok(undefined);
+    if (!choiceCheck.ok) return choiceCheck;
     const capacityCheck = checkCapacity(parts, 1);
     if (!capacityCheck.ok) return capacityCheck;
     parts.durable.reconcile(id);
