@@ -32,17 +32,16 @@ export async function findInOtherSpace(
 ): Promise<ReadonlyMap<string, HeldAddress>> {
   const found = new Map<string, HeldAddress>();
   const { pools, findings } = parts;
-  const inNamespaces = new Set(addresses.map(({ text }) => text));
+  const seen = new Set(addresses.map(({ text }) => text));
+  const mounted = new Set(addresses.filter(({ path }) => path).map(({ text }) => text));
   const live = addresses.map((each) => ({ ...each, where: describeNamespace(each) }));
   await eachInTurns([...(unseen === undefined ? [] : findings.inOtherSpace), ...live], (each) => {
     const { address, text, where } = each;
     const pool = pools.find(({ prefix }) => contains(prefixOf(prefix), address));
-    if (
-      pool &&
-      isUnprotected(parts, pool, address) &&
-      !isOwnerLocal(parts, pool, address, inNamespaces)
-    )
-      found.set(text, { pool: pool.name, address, text, where });
+    if (pool === undefined || !isUnprotected(parts, pool, address)) return;
+    // An owner that shares only its processes with this host keeps the mounts of its containers to itself.
+    if (isOwnerLocal(parts, pool, address, mounted.has(text) ? mounted : seen)) return;
+    found.set(text, { pool: pool.name, address, text, where });
   });
   return found;
 }
@@ -59,7 +58,10 @@ function isUnprotected(parts: Dependencies, pool: Pool, address: Address): boole
   );
 }
 
-/** True if the address's owner runs on this machine too. The scan then also sees that member's own containers. */
+/**
+ * True if the address's owner runs on this machine too, in this network namespace or in one with an address of `inNamespaces`.
+ * The scan then also sees that member's own containers.
+ */
 function isOwnerLocal(
   { env: { replica }, findings }: Dependencies,
   pool: Pool,
