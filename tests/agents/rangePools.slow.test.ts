@@ -46,7 +46,7 @@ it('simultaneous changes all hold, and a peer without a majority changes nothing
   expect(poolOf(b, 'pods')?.exclude).toEqual(['10.244.210.0/23']);
 
   await stop(c, b);
-  expect(await b.setPool(`${pods},static+=10.244.220.0/24`)).toMatchObject({
+  expect(await b.setPool(`${pods},static+=10.244.220.0/24,quota=50`)).toMatchObject({
     error: {
       code: 'not-ready',
       message: expect.stringMatching(

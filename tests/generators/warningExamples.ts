@@ -120,6 +120,10 @@ export const warningExamples: Examples<OverlapArguments & WarningArguments> = {
   },
   'server-down': { start: [{ option: 'http', detail: 'EADDRINUSE' }] },
   'state-copied': { unconfirmed: [{ members: ['birch'] }] },
+  'pool-unconfirmed': {
+    'no-majority': [{ pool: 'lan', settings: ['exclude+=192.0.2.7'] }],
+    'no-key': [{ pool: 'lan', settings: ['exclude+=192.0.2.7'] }],
+  },
   'durable-unverified': { restored: [{}] },
   'peer-unconfirmed': { 'machine-changed': [{ members: ['birch'] }] },
   'few-keys': { one: [{}], two: [{}] },

@@ -29,6 +29,7 @@ export type {
   ClusterEvent,
   Effect,
   Env,
+  PoolRestriction,
   Input,
   Message,
   NameBinding,
@@ -54,6 +55,7 @@ export {
   seemsAlive,
   turnedAway,
 } from './members/index.ts';
+export { obeyedPools } from './pools/index.ts';
 export {
   bindingsOf,
   isClusterSticky,

@@ -74,6 +74,10 @@ export interface WarningArguments {
   };
   'state-removed': { database: { readonly path: string } };
   'state-copied': { unconfirmed: { readonly members: readonly string[] } };
+  'pool-unconfirmed': Record<
+    'no-majority' | 'no-key',
+    { readonly pool: string; readonly settings: readonly string[] }
+  >;
   'durable-unverified': { restored: NoArguments };
   'peer-unconfirmed': { 'machine-changed': { readonly members: readonly string[] } };
   'forgotten-host': {
@@ -428,6 +432,23 @@ export const warningsIn = (say: Terms): Catalogue<WarningArguments, Wording> => 
         message:
           'the state directory was copied, moved or restored, so this host withholds votes until other hosts confirm it',
         remedy: `Start or upgrade ${joinNames(members)}, or repair the network. ${startAloneAdvice(say)}`,
+      }),
+    },
+  },
+  'pool-unconfirmed': {
+    title: 'No majority has confirmed a restriction of a pool',
+    severity: 'warning',
+    impact: 'Other members may still allocate those addresses.',
+    steps: applyRemedySteps,
+    runbook: 'docs/reference/pools.md#changes',
+    messages: {
+      'no-majority': ({ pool, settings }) => ({
+        message: `only this member is sure to obey ${settings.join(' ')} of pool ${pool}`,
+        remedy: 'Start the members that are off. This one then publishes the change',
+      }),
+      'no-key': ({ pool, settings }) => ({
+        message: `only this member is sure to obey ${settings.join(' ')} of pool ${pool}, and it has no authority key to publish that`,
+        remedy: `Once a majority of the members runs, ${say.either(`run \`hedgerow pool set ${pool} ${settings.join(' ')} --authority-key FILE\``, 'repeat the change on one that has the key')}`,
       }),
     },
   },

@@ -8,6 +8,7 @@ import { watchClonesAndCopies } from './tasks/copies.ts';
 import { runEffects } from './tasks/effects.ts';
 import { watchIsolation, watchUnreachable } from './tasks/forgetAfter.ts';
 import { answerRequests, resendKeys } from './tasks/peerMessages.ts';
+import { publishRestrictions } from './tasks/publishRestrictions.ts';
 import { reserveDiskSpace } from './tasks/reserveDiskSpace.ts';
 import { createStatusPublisher } from './tasks/statusPublisher.ts';
 import { watchDuplicates } from './tasks/watchDuplicates.ts';
@@ -49,6 +50,7 @@ export function startTasks(parts: Parts, startReducer: () => void): () => void {
     tasks.forgetting,
     tasks.isolation,
     resendKeys(parts),
+    publishRestrictions(parts),
     reserveDiskSpace(parts),
     watchSlowness(parts),
   ];

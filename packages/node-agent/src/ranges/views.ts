@@ -10,6 +10,7 @@ import {
   prefixOf,
 } from '@hedgerow/core/address';
 import { bookPool, countAllocatable } from '@hedgerow/core/internal/book';
+import { obeyedPools } from '@hedgerow/core/internal/cluster';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { AddressDetail, AddressReport } from '../contract/addresses.ts';
 import type { RangeAllocation } from '../contract/ranges.ts';
@@ -75,7 +76,7 @@ const capped = (count: bigint): number => Math.min(Number(count), Number.MAX_SAF
 
 /** Adds the usage of a peer's ranges to the status of a pool. The reducer does not count it. */
 export function withRangeUsage(ranges: OwnRanges, status: PoolStatus): PoolStatus {
-  const pool = ranges.node.env.replica.pools.current.get(status.name);
+  const pool = obeyedPools(ranges.node.env).get(status.name);
   if (pool === undefined) return status;
   const byRange = Map.groupBy(ranges.allocations.list(), ({ range }) => range);
   let free = 0n;

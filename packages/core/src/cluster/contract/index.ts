@@ -38,6 +38,7 @@ export type {
   ClusterEvent,
   Effect,
   Env,
+  PoolRestriction,
   FreeHint,
   Input,
   Message,

@@ -43,6 +43,15 @@ export interface Env {
   readonly verify: Verify;
   /** This node's replica. Only the reducer may change it. */
   readonly replica: Replica;
+  /** This node's restrictions that no majority has confirmed, by pool. Each change replaces the map. */
+  readonly restrictions?: ReadonlyMap<string, PoolRestriction>;
+}
+
+/** What a node withholds from a pool beyond the pool's published properties. The lists have ranges, prefixes or addresses. */
+export interface PoolRestriction {
+  readonly exclude: readonly string[];
+  readonly static: readonly string[];
+  readonly disabled: boolean;
 }
 
 /** How full one committed block is, as the run directory shows it. */

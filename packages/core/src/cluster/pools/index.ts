@@ -5,3 +5,4 @@
  * Never: add a pool. The keystone's owner does that, in the module `exchange`.
  */
 export { applyPools, nameRanges } from './applyPools.ts';
+export { obeyedPools } from './restrictions.ts';

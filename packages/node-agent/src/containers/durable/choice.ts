@@ -9,6 +9,7 @@ import { contains } from '@hedgerow/core/address';
 import { bookPool, parseRequested } from '@hedgerow/core/internal/book';
 import type { OpenPool } from '@hedgerow/core/internal/claims';
 import { chooseInZone, durableId, zoneAdvice } from '@hedgerow/core/internal/claims';
+import { obeyedPools } from '@hedgerow/core/internal/cluster';
 import { durableKey } from '@hedgerow/core/internal/estate';
 import { servesZone } from '@hedgerow/core/internal/pool';
 import type { DurableMethods, DurableRequest } from '../../contract/durable.ts';
@@ -110,7 +111,7 @@ function describePool(
   name: string,
   boundPools: ReadonlySet<string>,
 ): OpenPool[] {
-  const pool = env.replica.pools.current.get(name);
+  const pool = obeyedPools(env).get(name);
   if (pool === undefined) return [];
   const isSkipped = !boundPools.has(name) && !servesZone(pool, options.zone);
   const zoneMismatch = { node: options.zone ?? '', pool: pool.zone ?? [] };

@@ -1,5 +1,5 @@
 /** Applies the option `pools` to a cluster that exists. An unchanged option needs no other member. */
-import { must, ok, type Result, refuse } from '@hedgerow/core';
+import { must, ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import { checkPools, type Pool } from '@hedgerow/core/internal/pool';
 import { foundingPools } from '../foundingPools.ts';
 import type { PoolKind } from '../poolSpecs.ts';
@@ -60,7 +60,7 @@ async function applySteps(
 ): Promise<Result<void>> {
   for (const [at, step] of steps.entries()) {
     const applied = await setPool(step);
-    if (applied.ok) continue;
+    if (applied.ok || isStoredLastStep(applied.error, step, steps.slice(at + 1))) continue;
     if (at === 0) return applied;
     const done = steps.slice(0, at).map((each) => `"${each}"`);
     const cause = applied.error.message.replace(' Nothing was changed.', '');
@@ -68,6 +68,12 @@ async function applySteps(
     return { ok: false, error: { ...applied.error, message } };
   }
   return ok(undefined);
+}
+
+/** True if the member obeys the step, and publishes it later. A growth must not overtake it, because others would not obey it. */
+function isStoredLastStep(error: Refusal, step: string, later: readonly string[]): boolean {
+  const nameOf = (spec: string): string | undefined => spec.split('=')[0];
+  return 'isStored' in error && !later.some((each) => nameOf(each) === nameOf(step));
 }
 
 function planEdits(

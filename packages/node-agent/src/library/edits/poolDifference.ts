@@ -15,6 +15,7 @@ import {
 } from '@hedgerow/core/internal/pool';
 import type { Agent } from '../../contract/agent.ts';
 import type { PoolReport } from '../../contract/pools.ts';
+import { isEmpty, liftedBy, restrictionIn } from '../../member/runtime/restrictions.ts';
 import { subtractSpans } from '../../support/addresses.ts';
 import {
   changeableSettings,
@@ -134,6 +135,9 @@ function settingsOf(
 /** Asks this member's copy of the pool, so that an edit which another member has applied needs no quorum. */
 function isInEffect(agent: Agent, name: string, settings: readonly string[]): boolean {
   if (settings.length === 0) return true;
+  // An edit that is undone must also withdraw the restriction that this member has yet to publish.
+  const { unconfirmed } = agent.pools().find((pool) => pool.name === name) ?? {};
+  if (unconfirmed && !isEmpty(liftedBy(restrictionIn(unconfirmed), settings))) return false;
   const plan = agent.planPool(
     name,
     repeatableSettings(settings),

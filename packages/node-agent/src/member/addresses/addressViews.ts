@@ -18,11 +18,11 @@ import {
   isHoldDownExtended,
   isPinnedInHoldDown,
   stickyBindingAt,
+  obeyedPools,
 } from '@hedgerow/core/internal/cluster';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { AddressDetail, BlockReport } from '../../contract/addresses.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { allPools } from '../runtime/poolKinds.ts';
 import { type MemberSources, unavailableOnMember } from '../status/localPools.ts';
 import { causesAt, type UnavailablePrefix } from '../status/unavailable.ts';
 import { durablePoolViews } from './durablePoolViews.ts';
@@ -112,7 +112,7 @@ export function locateAddress(parts: Pick<Parts, 'env'>, text: string): Result<L
   const parsed = parseAddress(text);
   if (!parsed.ok) return refuse('address', parsed.error.message);
   const address = parsed.value;
-  const pool = allPools(parts).find(({ prefix }) => contains(prefixOf(prefix), address));
+  const pool = obeyedPools(parts.env).values().find(({ prefix }) => contains(prefixOf(prefix), address));
   return ok({ address, pool });
 }
 

@@ -5,9 +5,8 @@
 import { planRemoval } from '@hedgerow/core/internal/cluster';
 import type { MemberId, Signer } from '@hedgerow/core/internal/crypto';
 import { signRevocation } from '@hedgerow/core/internal/entries';
-import { loadAuthorityKey, signerOf } from '../identity/keys/index.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { authorityKeyPath } from '../store/index.ts';
+import { storedAuthority } from '../runtime/storedAuthority.ts';
 
 type Deps = Pick<Parts, 'env' | 'options' | 'shell' | 'state'>;
 
@@ -27,11 +26,7 @@ export function isUnstarted(parts: Deps, member: MemberId): boolean {
 
 /** The authority with which this node removes the member. Undefined if the member has started, or this node lacks the key. */
 export function unstartedRevoker(parts: Deps, member: MemberId): Signer | undefined {
-  if (!isUnstarted(parts, member)) return undefined;
-  const { admissions } = parts.env.replica;
-  const key = loadAuthorityKey(authorityKeyPath(parts.options.stateDir));
-  const isCurrent = key.ok && admissions.authorities.current.includes(key.value.member);
-  return isCurrent ? signerOf(key.value) : undefined;
+  return isUnstarted(parts, member) ? storedAuthority(parts) : undefined;
 }
 
 /** Revokes the member if it never started. Returns true if it needs no further removal. */

@@ -2,7 +2,7 @@
 
 import { EventEmitter } from 'node:events';
 import { ok, type Result } from '@hedgerow/core';
-import { createNode, type Env } from '@hedgerow/core/internal/cluster';
+import { createNode, obeyedPools, type Env } from '@hedgerow/core/internal/cluster';
 import type { Replica } from '@hedgerow/core/internal/replica';
 import type { AgentEvents, AgentOptions } from '../../contract/agent.ts';
 import { type Log, silentLog } from '../../contract/log.ts';
@@ -24,6 +24,7 @@ import type { LoadNamedRanges } from './namedRanges.ts';
 import { openTransport } from './network.ts';
 import type { Parts, PortSharing, StoredNode } from './parts.ts';
 import { type Signatures, withRecentSignatures } from './recentSignatures.ts';
+import { Restrictions } from './restrictions.ts';
 import { Shell } from './shell.ts';
 import { createDeferredStore, openReplicatedSet, storedGenesis } from './storedSet.ts';
 
@@ -76,13 +77,15 @@ export function openNode(
   const set = openReplicatedSet({ store, ...signatures }, genesis, voteCache, log);
   if (!set.ok) return set;
   const { replica, ...stored } = set.value;
-  const env = createEnv(signatures, replica);
+  const restrictions = Restrictions.load(store);
+  if (!restrictions.ok) return restrictions;
+  const env = createEnv(signatures, replica, restrictions.value);
   const register = store.loadRegister();
   if (!register.ok) return register;
   const confirmationNeeded = needsConfirmation(options, state);
   if (!confirmationNeeded.ok) return confirmationNeeded;
   const loadedState = { genesis, register: register.value };
-  const [pools, { tuning = {}, zone = '' }] = [replica.pools.current, options];
+  const [pools, { tuning = {}, zone = '' }] = [obeyedPools(env), options];
   const namedRanges = loadRanges?.({ options, state }, [...pools.values()]);
   if (namedRanges?.ok === false) return namedRanges;
   const node = createNode({
@@ -104,6 +107,7 @@ export function openNode(
     name,
     state,
     env,
+    restrictions: restrictions.value,
     shell,
     deferredStore,
     votes: voteCache,
@@ -137,7 +141,7 @@ function openJournal(log: Log): Pick<Parts, 'events' | 'journal'> {
   return { events, journal };
 }
 
-function createEnv(signatures: Signatures, replica: Replica): Env {
+function createEnv(signatures: Signatures, replica: Replica, restrictions: Restrictions): Env {
   return {
     get nowMs() {
       return performance.now();
@@ -148,5 +152,8 @@ function createEnv(signatures: Signatures, replica: Replica): Env {
     random: Math.random,
     ...signatures,
     replica,
+    get restrictions() {
+      return restrictions.byPool;
+    },
   };
 }

@@ -18,6 +18,7 @@ import type { OpenedState } from '../store/index.ts';
 import type { Transport } from '../transport/index.ts';
 import type { PollService } from '../transport/types.ts';
 import type { VerifiedVoteCache } from './checkedVotes.ts';
+import type { Restrictions } from './restrictions.ts';
 import type { Shell } from './shell.ts';
 import type { DeferredStore, StoredSet } from './storedSet.ts';
 import type { Tasks } from './tasks.ts';
@@ -35,6 +36,7 @@ export interface StoredNode {
   /** The register as it was loaded from the database at the start. */
   readonly register: Versioned;
   readonly env: Env;
+  readonly restrictions: Restrictions;
   readonly shell: Shell;
   readonly deferredStore: DeferredStore;
   readonly evictUpdate: StoredSet['evictUpdate'];

@@ -6,6 +6,7 @@ import type { Status } from '../../contract/status.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { isDiskFull } from '../store/index.ts';
 import { ephemeralWarnings } from './ephemeral.ts';
+import { restrictionWarnings } from './restrictions.ts';
 import { slowWarnings } from './slowness.ts';
 import { membershipWarnings, unconfirmedPeerWarnings } from './warnings.ts';
 
@@ -24,6 +25,7 @@ export function noticeFields(
     ...parts.tasks.duplicates.warnings(),
     ...parts.features.flatMap((feature) => feature.warnings?.(isFullStatus) ?? []),
     ...rewordRemedies(parts, parts.tasks.copies.warnings()),
+    ...restrictionWarnings(parts),
     ...(isFullStatus ? unconfirmedPeerWarnings(parts, waiting) : []),
     ...(isFullStatus ? ephemeralWarnings(parts) : []),
     ...(isFullStatus ? slowWarnings(parts.options.stateDir) : []),
