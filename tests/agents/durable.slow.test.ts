@@ -326,19 +326,27 @@ test('a restored sole member recovers later durable allocations from its run dir
 test('a restored host of two chooses no durable address until an operator confirms its disk', async () => {
   const options = optionsOf('first');
   let first = await foundAndStart(cleanup, options, 'lan=10.64.0.0/24');
-  const second = await joinAndStart(cleanup, optionsOf('second'), must(first.createToken()));
+  let second = await joinAndStart(cleanup, optionsOf('second'), must(first.createToken()));
   const allocate = (name: string, ...requested: string[]) =>
     first.allocateDurable({ name, pools: ['lan'], requested, waitMs });
   async function restart(more: Partial<AgentOptions>, meanwhile?: () => void): Promise<void> {
     await first.stop();
     meanwhile?.();
-    first = await start(cleanup, { ...options, bootId: randomUUID(), ...more });
+    first = await start(cleanup, {
+      ...options,
+      bootId: randomUUID(),
+      peers: second.listening,
+      ...more,
+    });
     must(await first.untilReady());
   }
   must(await second.untilReady());
   const early = must(await allocate('early'));
   await restart({}, () => cpSync(options.stateDir, `${home}/first/snapshot`, { recursive: true }));
+  await second.stop();
   const [printer] = must(await allocate('printer'));
+  await first.stop();
+  second = await start(cleanup, optionsOf('second'));
   await restart({}, () => {
     rmSync(options.stateDir, { recursive: true });
     cpSync(`${home}/first/snapshot`, options.stateDir, { recursive: true });

@@ -58,19 +58,19 @@ it('a host without the authority key obeys its exclusion through a restart, unti
   let containers = 0;
   const allocate = (...requested: string[]) =>
     host.allocate({ pool: 'lan', attachment: `c${++containers}`, requested, waitMs: 60_000 });
-  const [first] = must(await allocate());
-  const printer = first?.address.replace(/\d+$/, (last) => `${Number(last) + 1}`) ?? '';
+  const first = must(await allocate());
+  const printer = first.address.replace(/\d+$/, (last) => `${Number(last) + 1}`);
   const writer = host.authorities().authorities[0]?.key ?? '';
   await founder.stop();
   await until('the founder is disconnected', () => !host.status().peers[0]?.connected);
 
   const excluding = host.preparePool('lan', [`exclude+=${printer}`], writer);
   await until('the exclusion is stored', () => noticeOf(host) === 'no-key');
-  expect(must(await allocate())[0]?.address).not.toBe(printer);
+  expect(must(await allocate()).address).not.toBe(printer);
   expect(await excluding).toMatchObject(refused('unconfirmed'));
   await host.stop();
   host = await start(cleanup, optionsOf('birch'));
-  expect(await allocate(printer)).toMatchObject(refused('excluded'));
+  expect(await allocate(printer)).toMatchObject(refused('reserved'));
 
   expect(await host.preparePool('lan', [`exclude-=${printer}`], writer)).toMatchObject(
     refused('same'),

@@ -29,13 +29,13 @@ export type {
   ClusterEvent,
   Effect,
   Env,
-  PoolRestriction,
   Input,
   Message,
   NameBinding,
   OfflineMarks,
   Phase,
   Piece,
+  PoolRestriction,
   Tuning,
   Waiting,
 } from './contract/index.ts';
@@ -55,7 +55,6 @@ export {
   seemsAlive,
   turnedAway,
 } from './members/index.ts';
-export { obeyedPools } from './pools/index.ts';
 export {
   bindingsOf,
   isClusterSticky,
@@ -63,6 +62,7 @@ export {
   stickyBindingAt,
   vmReportsOf,
 } from './names/index.ts';
+export { obeyedPools } from './pools/index.ts';
 export { awaitedConfirmations, formerOwnersOfHoldDowns } from './recovery/index.ts';
 export {
   alarmsOf,

@@ -462,7 +462,7 @@ export const warningsIn = (say: Terms): Catalogue<WarningArguments, Wording> => 
     messages: {
       restored: () => ({
         message:
-          'the state directory was copied, moved or restored, and no other host knows the durable addresses that were allocated since',
+          'the state directory was copied, moved or restored, and may lack durable addresses that no other host knows of',
         remedy: `Record any that devices have${say.either(' with `hedgerow addr add NAME --address ADDRESS --adopt`', ' by adopting them')}. Then ${say.startOnceWith} \`alone\``,
       }),
     },

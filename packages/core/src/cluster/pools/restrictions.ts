@@ -10,7 +10,10 @@ import { formatSpan, parseSpan, prefixesOf, withoutSpans } from '../../spans/ind
 import type { Env, PoolRestriction } from '../contract/index.ts';
 
 /** The last result for each set of restrictions. The reducer detects a change of the pools by their identity. */
-const cache = new WeakMap<object, { readonly published: PoolsByName; readonly obeyed: PoolsByName }>();
+const cache = new WeakMap<
+  object,
+  { readonly published: PoolsByName; readonly obeyed: PoolsByName }
+>();
 
 /** The current pools with this node's own restrictions. Returns the same object until either changes. */
 export function obeyedPools({
@@ -37,7 +40,9 @@ function restrict(pool: Pool, restriction: PoolRestriction): Pool {
   return {
     ...pool,
     ...(excluded.length > 0 && {
-      exclude: mergePrefixes([...(pool.exclude ?? []).map(prefixOf), ...excluded]).map(formatPrefix),
+      exclude: mergePrefixes([...(pool.exclude ?? []).map(prefixOf), ...excluded]).map(
+        formatPrefix,
+      ),
     }),
     ...(statics.length > 0 && { static: [...(pool.static ?? []), ...statics.map(formatSpan)] }),
     ...(restriction.disabled && { disabled: true }),

@@ -34,7 +34,8 @@ export class RestoreCheck {
     if (!repeated.ok) return repeated;
     const wasUnverified = note.value !== undefined;
     const isConfirmed = options.alone === true && !repeated.value.includes('alone');
-    const mayLackBindings = isCopied && storesRegisterAlone(shell.state) && rangePools({ env }).length > 0;
+    const mayLackBindings =
+      isCopied && storesRegisterAlone(shell.state) && rangePools({ env }).length > 0;
     this.#isUnverified = !isConfirmed && (wasUnverified || mayLackBindings);
     if (this.#isUnverified === wasUnverified) return ok(undefined);
     return store.putNotes({ [noteName]: this.#isUnverified ? 'true' : undefined });

@@ -17,8 +17,8 @@ import {
   holdDownLeftMs,
   isHoldDownExtended,
   isPinnedInHoldDown,
-  stickyBindingAt,
   obeyedPools,
+  stickyBindingAt,
 } from '@hedgerow/core/internal/cluster';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { AddressDetail, BlockReport } from '../../contract/addresses.ts';
@@ -112,7 +112,9 @@ export function locateAddress(parts: Pick<Parts, 'env'>, text: string): Result<L
   const parsed = parseAddress(text);
   if (!parsed.ok) return refuse('address', parsed.error.message);
   const address = parsed.value;
-  const pool = obeyedPools(parts.env).values().find(({ prefix }) => contains(prefixOf(prefix), address));
+  const pool = obeyedPools(parts.env)
+    .values()
+    .find(({ prefix }) => contains(prefixOf(prefix), address));
   return ok({ address, pool });
 }
 

@@ -115,7 +115,11 @@ function addRestriction(parts: Parts, pool: string, added: PoolRestriction): Res
 }
 
 /** Drops a part of the stored restriction, because it is confirmed or withdrawn. Codes: `storage-...`. */
-export function dropRestriction(parts: Parts, pool: string, dropped: PoolRestriction): Result<void> {
+export function dropRestriction(
+  parts: Parts,
+  pool: string,
+  dropped: PoolRestriction,
+): Result<void> {
   const current = ownRestriction(parts, pool);
   if (isEmpty(current) || isEmpty(dropped)) return ok(undefined);
   return replace(parts, pool, without(current, dropped));

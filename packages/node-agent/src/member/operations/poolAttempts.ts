@@ -5,11 +5,7 @@ import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { shellSafeName } from '@hedgerow/core/internal/diagnostics';
 import { confirmChange, readProperties, reserveBallot } from '@hedgerow/core/internal/membership';
 import { findSetting, poolProperties, splitSettings } from '@hedgerow/core/internal/pool';
-import type {
-  PoolAttempt,
-  PoolPlan,
-  PreparedPoolChange,
-} from '../../contract/pools.ts';
+import type { PoolAttempt, PoolPlan, PreparedPoolChange } from '../../contract/pools.ts';
 import { checkStrictOptions, required } from '../../support/options.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { revokedSelfMessage } from './members.ts';

@@ -19,7 +19,13 @@ export function poolChangeMethods({
       });
       if (!checked.ok) return checked;
       const { isRetry = false, signal } = options;
-      return poolChanges.prepare(parts, { name, changes, writer, isRetry, signal: withStop(signal) });
+      return poolChanges.prepare(parts, {
+        name,
+        changes,
+        writer,
+        isRetry,
+        signal: withStop(signal),
+      });
     },
     {
       name: required.string,

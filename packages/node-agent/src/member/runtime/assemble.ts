@@ -2,7 +2,7 @@
 
 import { EventEmitter } from 'node:events';
 import { ok, type Result } from '@hedgerow/core';
-import { createNode, obeyedPools, type Env } from '@hedgerow/core/internal/cluster';
+import { createNode, type Env, obeyedPools } from '@hedgerow/core/internal/cluster';
 import type { Replica } from '@hedgerow/core/internal/replica';
 import type { AgentEvents, AgentOptions } from '../../contract/agent.ts';
 import { type Log, silentLog } from '../../contract/log.ts';

@@ -106,7 +106,10 @@ export function without(one: PoolRestriction, other: PoolRestriction): PoolRestr
 }
 
 /** The part of a restriction that these settings end on purpose: by `-=`, by `=default`, or by enabling the pool. */
-export function liftedBy(restriction: PoolRestriction, changes: readonly string[]): PoolRestriction {
+export function liftedBy(
+  restriction: PoolRestriction,
+  changes: readonly string[],
+): PoolRestriction {
   const kept = { ...restriction };
   for (const { key, sign, value = '' } of splitSettings(changes)) {
     const setting = findSetting(key);
@@ -123,10 +126,15 @@ export function liftedBy(restriction: PoolRestriction, changes: readonly string[
 }
 
 /** Adds the lifted items before `-=` removes them, because `-=` refuses an item that the published list lacks. */
-export function withLiftedItems(lifted: PoolRestriction, changes: readonly string[]): readonly string[] {
+export function withLiftedItems(
+  lifted: PoolRestriction,
+  changes: readonly string[],
+): readonly string[] {
   const settings = splitSettings(changes);
   const added = lists
-    .filter((list) => settings.some(({ key, sign }) => sign === '-' && findSetting(key)?.field === list))
+    .filter((list) =>
+      settings.some(({ key, sign }) => sign === '-' && findSetting(key)?.field === list),
+    )
     .flatMap((list) => lifted[list].map((item) => `${list}+=${item}`));
   return [...added, ...changes];
 }

@@ -57,13 +57,15 @@ async function publish(
   // Any authority's id suffices to learn that another member has published the same.
   const writer = signer?.member ?? parts.env.replica.admissions.authorities.current[0] ?? '';
   const request = { name: pool, changes: settingsOf(restriction), writer, isRetry: false, signal };
-  if (signer === undefined && planPoolChange(parts, pool, request.changes, writer).ok) return ok(undefined);
+  if (signer === undefined && planPoolChange(parts, pool, request.changes, writer).ok)
+    return ok(undefined);
   const prepared = await prepareChange(parts, request);
   if (signal.aborted) return ok(undefined);
   if (!prepared.ok)
     return prepared.error.code === 'same' ? dropRestriction(parts, pool, restriction) : prepared;
   // An operator may have withdrawn the restriction meanwhile.
-  if (signer === undefined || parts.restrictions.byPool.get(pool) !== restriction) return ok(undefined);
+  if (signer === undefined || parts.restrictions.byPool.get(pool) !== restriction)
+    return ok(undefined);
   const { change, attempt } = prepared.value;
   const published = publishMembership(parts, [encodeEntry(signProperties(signer, change))]);
   if (!published.ok) return published;
