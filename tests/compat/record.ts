@@ -191,7 +191,6 @@ async function startContainers(
 async function runOperatorCommands(first: TestNode, home: string, { hedgerow }: ReleaseBuild) {
   await first.json('pool', 'add', 'added=10.46.0.0/24,block=28,sticky=1h', '--yes');
   await first.json('pool', 'set', 'default', 'exclude=10.45.0.240/29');
-  await first.json('pool', 'set', 'added', 'isolated=true');
   const lan = 'lan=10.47.0.0/25,range=10.47.0.16-10.47.0.47,static=10.47.0.8/30,sticky=1d';
   await first.json('pool', 'add', lan, '--yes');
   await first.json('pool', 'grow', 'lan', '10.47.0.0/24', '--yes');
@@ -263,6 +262,8 @@ async function record(): Promise<object> {
   };
   const durable = await allocateDurable(first, cluster[1]?.node as TestNode);
   const containers = await Promise.all(cluster.map(({ node }) => startContainers(build, node)));
+  // These agents write no firewall rules, so they allocate nothing in the pool afterwards.
+  await first.json('pool', 'set', 'added', 'isolated=true');
   for (const { agent } of cluster)
     await until('there are a checkpoint and pinned blocks', async () => {
       const { checkpoint, offline } = await agent.ask<Status>('/v1/status');

@@ -438,17 +438,17 @@ export const warningsIn = (say: Terms): Catalogue<WarningArguments, Wording> => 
   'pool-unconfirmed': {
     title: 'No majority has confirmed a restriction of a pool',
     severity: 'warning',
-    impact: 'Other members may still allocate those addresses.',
+    impact: 'Other hosts may still allocate those addresses.',
     steps: applyRemedySteps,
     runbook: 'docs/reference/pools.md#changes',
     messages: {
       'no-majority': ({ pool, settings }) => ({
-        message: `only this member is sure to obey ${settings.join(' ')} of pool ${pool}`,
-        remedy: 'Start the members that are off. This one then publishes the change',
+        message: `only this host is sure to obey ${settings.join(' ')} of pool ${pool}`,
+        remedy: 'Start the hosts that are off. This one then publishes the change',
       }),
       'no-key': ({ pool, settings }) => ({
-        message: `only this member is sure to obey ${settings.join(' ')} of pool ${pool}, and it has no authority key to publish that`,
-        remedy: `Once a majority of the members runs, ${say.either(`run \`hedgerow pool set ${pool} ${settings.join(' ')} --authority-key FILE\``, 'repeat the change on one that has the key')}`,
+        message: `only this host is sure to obey ${settings.join(' ')} of pool ${pool}, and it has no authority key to publish that`,
+        remedy: `Once a majority of the hosts runs, ${say.either(`run \`hedgerow pool set ${pool} ${settings.join(' ')} --authority-key FILE\``, 'repeat the change on one that has the key')}`,
       }),
     },
   },

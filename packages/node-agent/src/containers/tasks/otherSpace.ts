@@ -72,7 +72,7 @@ function isOwnerLocal(
   const ownerAddresses = piece && replica.members.get(piece.owner)?.nodeAddresses;
   if (ownerAddresses === undefined) return false;
   // One common address proves nothing, because some virtual networks give every host the same one.
-  const ownAddresses = findings.addresses.map(formatAddress);
+  const ownAddresses = ['127.0.0.1', '::1', ...findings.addresses.map(formatAddress)];
   return (
     ownerAddresses.some((each) => inNamespaces.has(each)) ||
     ownerAddresses.every((each) => ownAddresses.includes(each))
