@@ -1,7 +1,8 @@
 // What a joining node must verify does not grow with the number of ephemeral workers that have passed.
-import { checkpointTuning } from '@hedgerow/core/internal/cluster';
+
 import * as testing from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
+import { checkpointTuning } from '../../packages/core/src/cluster/contract/index.ts';
 import { passBatch, startPeers } from './mutants/earlyCheckpoints.ts';
 import { nodeAt } from './mutants/helpers.ts';
 
