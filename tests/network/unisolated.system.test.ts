@@ -1,5 +1,6 @@
 // A host that cannot separate an isolated pool from the others allocates nothing in it.
 
+import type { Status } from '@hedgerow/node-agent';
 import { afterAll, describe, expect, test } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
 import { callCni } from '../support/cni.ts';
@@ -30,7 +31,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('an isolated po
       return ok ? 'ok' : JSON.stringify(answer);
     }
     async function obstacle(): Promise<string> {
-      const { notices = [] } = await a.agent.status();
+      const { notices = [] } = await a.agent.ask<Status>('/v1/status');
       return notices.find(({ code }) => code === 'unisolated')?.cause ?? 'none';
     }
     async function restart(expected: string, ...flags: string[]): Promise<void> {
