@@ -97,7 +97,7 @@ it('every response of the local API matches its OpenAPI document', async () => {
     const entry = Buffer.from(encodeEntry(signAddition(signer, addition))).toString('base64');
     await call('POST /v1/members', { entries: [entry] });
   }
-  await addPool('unused=10.73.0.0/24,disabled=true');
+  await addPool('unused=10.79.0.0/24,disabled=true');
   await until('the pool can be removed', () =>
     call('GET /v1/pools/removal', { pool: 'unused', writer }),
   );

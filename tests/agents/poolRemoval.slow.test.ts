@@ -66,6 +66,18 @@ it('the only pool of two hosts is removed once it is unused, and returns with ot
     subnets.add(address.split('.', 3).join('.'));
   }
   expect(subnets.size).toBe(2);
+
+  // A cooldown delays the removal, which is shown until it is cancelled.
+  await pool('add', 'slow=10.78.0.0/24,cooldown=1h', '--yes');
+  await until('the pool allocates', async () =>
+    addressOf(await alder.cni('ADD', 'brief', { pool: 'slow' })),
+  );
+  await alder.cni('DEL', 'brief', { pool: 'slow' });
+  await pool('disable', 'slow');
+  expect(await pool('rm', 'slow', '--yes', '--timeout', '1s')).toMatchObject(refusal('cooldown'));
+  expect((await alder.cli('pool', 'ls')).stdout).toContain('being removed');
+  expect(await pool('enable', 'slow')).toMatchObject({ code: 0 });
+  expect((await alder.cli('pool', 'ls')).stdout).not.toContain('being removed');
 });
 
 const poolNames = ({ agent }: Ranges) => agent.pools().map(({ name }) => name);

@@ -32,6 +32,7 @@ export {
   publishPool,
   removeDrained,
   undrainBlock,
+  unpublishPool,
 } from './agent/publish.ts';
 export { type AttachContext, attach, heldBy } from './allocation/attach.ts';
 export { requestChain } from './allocation/choose.ts';

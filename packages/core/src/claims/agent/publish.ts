@@ -70,8 +70,7 @@ function syncStickyDirectory(
 ): FileError {
   const path = stickyPath(place, name);
   if (!stickyMs) {
-    for (const link of namesIn(files, path)) files.unlink(`${path}/${link}`);
-    files.rmdir(path);
+    removeStickyDirectory(files, path);
     return undefined;
   }
   const error = files.mkdir(path);
@@ -79,6 +78,18 @@ function syncStickyDirectory(
   if (error === undefined)
     Array.from(bindRunningContainers(files, place, { name, prefix: prefixOf(prefix) }));
   return ignoreExists(error);
+}
+
+function removeStickyDirectory(files: Files, path: string): void {
+  for (const link of namesIn(files, path)) files.unlink(`${path}/${link}`);
+  files.rmdir(path);
+}
+
+/** Removes a pool's file, and its sticky names, which a later pool of that name must not have. Safe to repeat. */
+export function unpublishPool(files: Files, place: RunPlace, name: string): FileError {
+  removeStickyDirectory(files, stickyPath(place, name));
+  const error = files.unlink(poolFilePath(place, name));
+  return error === 'ENOENT' ? undefined : error;
 }
 
 function makeDirectories(files: Files, paths: readonly string[]): FileError {

@@ -17,6 +17,7 @@ import {
   poolFilePath,
   publishPool,
   type RunPlace,
+  unpublishPool,
   wakeupTicketsPath,
   wantedPath,
 } from '@hedgerow/core/internal/claims';
@@ -62,8 +63,8 @@ function removeStalePoolFiles(files: Files, place: RunPlace, pools: readonly Poo
   if (typeof existing === 'string') return existing;
   const clusterPools = new Set(pools.map(({ name }) => name));
   for (const pool of existing.filter((name) => !clusterPools.has(name))) {
-    const error = files.unlink(poolFilePath(place, pool));
-    if (error !== undefined && error !== 'ENOENT') return error;
+    const error = unpublishPool(files, place, pool);
+    if (error !== undefined) return error;
   }
   return undefined;
 }

@@ -164,7 +164,14 @@ async function obstacleOn(
       cause: `${name} keeps ${heldDown.prefix} of a forgotten member in hold-down`,
       remedy: `See ${advice.status} on ${name} for when that ends`,
     };
-  return rangeObstacle(parts, pool, member);
+  const range = await rangeObstacle(parts, pool, member);
+  // Empty blocks stay open until the removal is requested.
+  const open = pool.isEnding ? blocks.find(({ use }) => use === 'committed') : undefined;
+  if (range !== undefined || open === undefined) return range;
+  return {
+    cause: `${name} closes ${open.prefix} only after its cooldown, and with a quorum`,
+    remedy: `See ${advice.status} on ${name}`,
+  };
 }
 
 async function summaryOf(
@@ -219,7 +226,7 @@ function describeGathering(parts: Parts, pool: string): string {
   const owners = [...parts.env.replica.view.shares(pool).keys()];
   if (owners.length === 1) return describeKeystoneWait(parts);
   const names = formatList(owners.map((each) => nameOf(parts, each)).sort(), maxMembersInMessage);
-  return `until ${names} have brought its space together, which takes a cooldown after the last release`;
+  return `until ${names} have brought its space together`;
 }
 
 function nameOf({ env }: Parts, member: MemberId): string {
