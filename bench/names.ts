@@ -111,7 +111,7 @@ try {
   const nodes = await createNodes(cleanup, ['n0', 'n1', 'n2']);
   const pools = [
     'default=10.0.0.0/24,block=32,sticky=1h',
-    'six=fd00::/120,block=128,sticky=1h',
+    'six=fd00:6::/120,block=128,sticky=1h',
     'plain=10.1.0.0/16',
   ];
   const [first, second, third] = (await formCluster(nodes, pools, startWithMetrics)).started;

@@ -24,7 +24,7 @@ beforeAll(async () => {
     `${name}=10.${at}.0.0/24,range=10.${at}.0.10-10.${at}.0.11,sticky=1d,cooldown=0s`,
     `${name}-spare=10.${at}.1.0/24,range=10.${at}.1.10,sticky=1d,cooldown=0s`,
   ]);
-  specs.push('four=10.2.0.0/24,block=32,sticky=1d', 'six=fd00::/120,block=128,sticky=1d');
+  specs.push('four=10.2.0.0/24,block=32,sticky=1d', 'six=fd00:6::/120,block=128,sticky=1d');
   await formCluster([alder, birch], specs, startReady);
 }, 120_000);
 

@@ -115,8 +115,17 @@ describe.skipIf(blocked)("with host-gw, and pools on the hosts' own LAN", () => 
     expect(reached).toEqual(reached.map(() => true));
   });
 
-  it('a LAN pool without routes=none gets a warning and no routes, and leave removes the other routes', async () => {
-    const warnings = await cluster('default=10.221.0.0/20', 'lan=192.0.2.0/24,block=28,rest=0s');
+  it('init refuses a pool that takes the LAN unasked, and accepts the advised exclusion', async () => {
+    await expect(cluster('lan=192.0.2.128/25')).rejects.toThrow(/of eth0 .*Choose another prefix/);
+    await expect(cluster('wide=192.0.2.0/23,exclude=192.0.2.1')).rejects.toThrow(
+      'Append ",exclude=192.0.2.0/24"',
+    );
+    await cluster('wide=192.0.2.0/23,exclude=192.0.2.0/24');
+  });
+
+  it('a range of the LAN without routes=none gets a warning and no routes, and leave removes the other routes', async () => {
+    const slice = 'lan=192.0.2.0/24,block=28,rest=0s,range=192.0.2.2-192.0.2.253';
+    const warnings = await cluster('default=10.221.0.0/20', slice);
     expect(warnings).toMatch(/pool lan .* the network of eth0 .*routes=none/);
     const onlyPods = async (member: Member): Promise<boolean> => {
       const all = await routes(member);

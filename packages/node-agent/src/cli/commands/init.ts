@@ -99,7 +99,7 @@ export async function foundCluster(
   );
   const precheck = checkBeforeInit(context, pools.value);
   if (!precheck.ok) return precheck;
-  const lanCheck = checkFirstPoolsAvoidLan(pools.value);
+  const lanCheck = await checkFirstPoolsAvoidLan(pools.value);
   if (!lanCheck.ok) return lanCheck;
   const isUnchecked = migrating || skipsLiveAddressCheck(context);
   const liveCheck = isUnchecked ? ok([]) : await checkFirstPoolsUnused(pools.value);

@@ -2,7 +2,7 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import {
   covers,
-  enclosingPrefix,
+  formatAddress,
   formatPrefix,
   overlaps,
   prefixOf,
@@ -10,11 +10,12 @@ import {
 } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { judgeSearch } from '../../member/addresses/openedAddresses.ts';
-import { checkCanListInterfaces } from '../../member/machine/host.ts';
-import { lanAddresses } from '../../member/machine/interfaces.ts';
+import { hostAddresses } from '../../member/machine/host.ts';
 import { commandAdvice } from '../../member/wording/advice.ts';
-import { validAddresses } from '../../support/addresses.ts';
 import { scanAddresses } from '../leaks/index.ts';
+import { readLocalNetwork } from '../networks/localNetwork.ts';
+import type { HostNetwork } from '../networks/networks.ts';
+import { isContainerBridge } from '../networks/overlaps.ts';
 
 /** Refuses pools that would allocate the address of a container. Returns warnings. Code: `live-addresses`. */
 export async function checkFirstPoolsUnused(
@@ -33,23 +34,20 @@ export async function checkFirstPoolsUnused(
 
 /**
  * Refuses pools that overlap a LAN of this host, unless they exclude it. A pool with `routes=none` or a range says that its
- * containers belong there. Codes: `unsafe-pool`, `interfaces`.
+ * containers belong there. Code: `unsafe-pool`.
  */
-export function checkFirstPoolsAvoidLan(all: readonly Pool[]): Result<void> {
+export async function checkFirstPoolsAvoidLan(all: readonly Pool[]): Promise<Result<void>> {
   const pools = all.filter(({ durable, routes, range }) => !durable && routes !== 'none' && !range);
   if (pools.length === 0) return ok(undefined);
-  const interfaces = checkCanListInterfaces();
-  if (!interfaces.ok) return interfaces;
-  const lans = lanAddresses().flatMap(({ device, address, length }) =>
-    validAddresses([address]).map((own) => ({ device, network: enclosingPrefix(own, length) })),
-  );
+  // If the networks cannot be read, `hostWarnings` says so.
+  const lans = await readLans().catch(() => []);
   for (const pool of pools) {
     const prefix = prefixOf(pool.prefix);
     const used = subtract(prefix, (pool.exclude ?? []).map(prefixOf));
-    const lan = lans.find(({ network }) => used.some((each) => overlaps(each, network)));
+    const lan = lans.find((each) => used.some((part) => overlaps(part, each.prefix)));
     if (lan === undefined) continue;
-    const network = formatPrefix(lan.network);
-    const remedy = covers(lan.network, prefix)
+    const network = formatPrefix(lan.prefix);
+    const remedy = covers(lan.prefix, prefix)
       ? 'Choose another prefix'
       : `Append ",exclude=${network}" to the pool`;
     return refuse(
@@ -58,4 +56,13 @@ export function checkFirstPoolsAvoidLan(all: readonly Pool[]): Result<void> {
     );
   }
   return ok(undefined);
+}
+
+/** The networks on which other hosts could reach this one. */
+async function readLans(): Promise<readonly HostNetwork[]> {
+  const { networks, routers } = await readLocalNetwork();
+  const announced = hostAddresses();
+  return networks.filter(
+    (each) => announced.includes(formatAddress(each.address)) && !isContainerBridge(each, routers),
+  );
 }

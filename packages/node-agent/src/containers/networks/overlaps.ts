@@ -137,7 +137,7 @@ export function matchesOwnership(
  * True for a bridge of a container network, other than Docker's default bridge. A bridge that has this host's router on
  * it leads to the LAN, and gives false.
  */
-function isContainerBridge(
+export function isContainerBridge(
   { device, isBridge, prefix }: HostNetwork,
   routers: readonly Address[],
 ): boolean {
