@@ -226,14 +226,12 @@ async function applyConfiguredPools(
   for (const warning of unrevertedPoolWarnings(specs, applied, existing.value))
     manager.warnOnce(warning);
   for (const step of steps.value) {
-    const grown = step.isWider ? await widenPool(manager, step, signer) : ok(undefined);
-    if (!grown.ok && grown.error.code !== 'same') return grown;
-    const done = await (step.changes === undefined ? addPool : changePool)(manager, step, signer);
+    const done = await applyPoolStep(manager, step, signer);
     if (!done.ok && done.error.code === 'removed') {
       manager.warnOnce(done.error.message);
       continue;
     }
-    if (!done.ok && done.error.code !== 'same') return done;
+    if (!done.ok) return done;
     applied.set(step.pool.name, step.spec);
     const annotations = { [appliedPoolsAnnotation]: [...applied.values()].join('\n') };
     secret = await updateSecret(client, secret.value, { annotations });
@@ -243,6 +241,18 @@ async function applyConfiguredPools(
     if (!secret.ok) return secret;
   }
   return ok(undefined);
+}
+
+/** Adds one pool, or grows and changes it, unless it is as declared already. Codes: those of the agent and of the client. */
+export async function applyPoolStep(
+  manager: Manager,
+  step: PoolStep,
+  signer: Signer | undefined,
+): Promise<Result<unknown>> {
+  const grown = step.isWider ? await widenPool(manager, step, signer) : ok(undefined);
+  if (!grown.ok && grown.error.code !== 'same') return grown;
+  const done = await (step.changes === undefined ? addPool : changePool)(manager, step, signer);
+  return done.ok || done.error.code === 'same' ? ok(undefined) : done;
 }
 
 function appliedPoolSpecs({ metadata }: Secret): Map<string, string> {
