@@ -135,7 +135,7 @@ function cutOffProblem(parts: Dependencies, { before, after }: PoolStep): string
 function divertsAddress({ blocks }: Dependencies, pool: Pool, address: Address): boolean {
   if (pool.durable || !contains(prefixOf(pool.prefix), address)) return false;
   if (hasExclusion(pool, address)) return false;
-  if (pool.routes !== 'none' && blocks.kind !== 'peer') return true;
+  if (pool.routes !== 'none' && !blocks.poolRules?.routesOnlyRanges) return true;
   return pool.subnet === 'block' && !isWithheld(asEnabled(pool), address);
 }
 
