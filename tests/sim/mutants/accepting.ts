@@ -77,8 +77,8 @@ export const acceptMutants: readonly Mutant[] = [
     patches: [
       {
         file: recipientFile,
-        search: ' || record.writer !== from)',
-        replace: ' || record.writer === turn.state.member)',
+        search: ' || record.writer !== from ||',
+        replace: ' || record.writer === state.member ||',
       },
       {
         file: 'cluster/reducer/routes.ts',

@@ -7,7 +7,7 @@ export const drains: readonly Mutant[] = [
       'drainKeepsReserve',
       'a draining node keeps its reserve',
       'cluster/leaving/drainSpace.ts',
-      'if (!pool.durable) grantReserve',
+      'if (!pool.durable && !pool.isEnding) grantReserve',
       'if (false) grantReserve',
     ),
     mutant(

@@ -50,7 +50,7 @@ export const zones: readonly Mutant[] = [
     'zoneWrongRecipient',
     'space is granted to other zones',
     zonesFile,
-    '&& servesZone(pool, zone)',
-    '&& !servesZone(pool, zone)',
+    ': servesZone(pool, zone)',
+    ': !servesZone(pool, zone)',
   ),
 ].map((each) => withSituation('rezoned', each));

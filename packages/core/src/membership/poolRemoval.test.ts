@@ -57,7 +57,7 @@ test.each([
   ['a double grant in the new pool', [...history, granted(addedRoots(addedAgain), 'eve')], 1],
 ])('%s gives one view in any order', async (_, records, disputeCount) => {
   const orders = fc.shuffledSubarray(records, { minLength: records.length });
-  const views = (await fc.sample(orders, 100)).map((order) => setOf(order).view);
+  const views = (await fc.sample(orders, { numRuns: 100 })).map((order) => setOf(order).view);
   expect(new Set(views.map((view) => toHex(view.canonicalBytes()))).size).toBe(1);
   expect(views[0]?.disputes()).toHaveLength(disputeCount);
 });
