@@ -21,7 +21,7 @@ import { newPoolAdvice, overlappingPoolAdvice } from './missingPoolAdvice.ts';
 import type { OpenedRunDir } from './openRunDir.ts';
 import { readPools } from './pools.ts';
 import type { Request } from './request.ts';
-import { moveGatewayCommand } from './router.ts';
+import { moveGatewayCommand, routerOf } from './router.ts';
 
 /** A range with its pool, and the index of its set. */
 interface PoolRange extends Range {
@@ -94,7 +94,7 @@ function checkGateway({ field, pool, gateway }: PoolRange): CniResult<undefined>
     const msg = `${field}.gateway cannot apply to pool ${pool.name}, whose blocks each have their own gateway`;
     return cniError('config', msg, 'remove it');
   }
-  if (pool.gateway !== 'none' && gatewayOf(pool)?.value === gateway.value) return ok(undefined);
+  if (routerOf(pool)?.value === gateway.value) return ok(undefined);
   const text = formatAddress(gateway);
   const msg = `${field}.gateway ${text} is not the gateway of pool ${pool.name}`;
   const advice = `if it is the router of every network in that pool, run \`${moveGatewayCommand(pool, text)}\`; otherwise remove it`;

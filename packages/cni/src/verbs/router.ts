@@ -63,7 +63,7 @@ export function bridgeAddresses(
 }
 
 /** The pool-wide gateway. With `subnet=block` each block has a fixed gateway of its own, which needs no check. */
-function routerOf(pool: BookPool): Address | undefined {
+export function routerOf(pool: BookPool): Address | undefined {
   return pool.gateway === 'none' ? undefined : gatewayOf(pool);
 }
 

@@ -16,6 +16,7 @@ import {
   type OpenPool,
   poolsPath,
   type RunPlace,
+  restrictionText,
   tryWriting,
   unmarkedText,
   unwritableText,
@@ -133,14 +134,7 @@ function checkPool(
   const poolWithoutFence = withoutFence(pool);
   if (allocatesNothing(poolWithoutFence)) {
     if (!options.notReadyWhenFull) return ok(undefined);
-    if (pool.isUnisolated)
-      return cniError(
-        'notAvailable',
-        `this host cannot isolate pool ${pool.name}`,
-        'see `hedgerow status`',
-      );
-    const state = pool.isDisabled ? 'is disabled' : 'allocates no address automatically';
-    return cniError('notAvailable', `pool ${pool.name} ${state}`, 'see `hedgerow pool ls`');
+    return cniError('notAvailable', restrictionText(pool), 'see `hedgerow status`');
   }
   if (isAllExcluded(poolWithoutFence, options.excluded) && !isAllExcluded(poolWithoutFence, []))
     return badField('ipam.exclude', `less than all of pool ${pool.name}`);

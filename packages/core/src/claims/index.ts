@@ -79,6 +79,7 @@ export {
   noSpaceMessage,
   noSpaceNotes,
   rebootAdvice,
+  restrictionText,
   whyNoSpace,
 } from './allocation/whyNoSpace.ts';
 export { giverOf, takenBy, whyNotGiven } from './allocation/whyUnavailable.ts';

@@ -51,7 +51,7 @@ const addedAgain = carriedOut(request(nextPods, nextSequence), removed.body);
 const lentAgain = granted(addedRoots(addedAgain), 'cid');
 const history = [added, lent, returned, removed, addedAgain, lentAgain];
 
-test.each([
+test.each<[string, SignedRecord[], number]>([
   ['an honest history', history, 0],
   ['a double grant in the former pool', [...history, granted([lent.body], 'eve')], 1],
   ['a double grant in the new pool', [...history, granted(addedRoots(addedAgain), 'eve')], 1],

@@ -169,7 +169,7 @@ function whyExcluded(
   if (pool.outsideZone !== undefined) return zoneAdvice;
   if (pool.isUnisolated)
     return `run its agent with \`--forwarding on\` and a working \`nft\`, or run \`hedgerow pool set ${name} isolated=false\``;
-  if (pool.isDisabled === true)
+  if (pool.isDisabled)
     return `a disabled pool allocates no new addresses: use another pool, or run \`hedgerow pool enable ${name}\``;
   if (allocatesNothing(withoutFence(pool))) {
     // A pool without ranges has no addresses that a range could add.
@@ -191,12 +191,13 @@ export function allocatesNothing(pool: OpenPool): boolean {
 
 /** The refusal of an ADD that no block of the pool can serve, or undefined. Such an ADD fails without waiting. */
 export function restrictedPoolRefusal(pool: OpenPool, isRequested: boolean): Refused | undefined {
-  if (pool.outsideZone !== undefined)
-    return refuseInPool(pool, 'no-space', outsideZoneText([pool]));
-  if (pool.isUnisolated)
-    return refuseInPool(pool, 'no-space', `this host cannot isolate pool ${pool.name}`);
-  if (pool.isDisabled === true)
-    return refuseInPool(pool, 'no-space', `pool ${pool.name} is disabled`);
-  if (isRequested || !allocatesNothing(withoutFence(pool))) return undefined;
-  return refuseInPool(pool, 'no-space', `pool ${pool.name} allocates no address automatically`);
+  const isRestricted = pool.isDisabled || (!isRequested && allocatesNothing(withoutFence(pool)));
+  return isRestricted ? refuseInPool(pool, 'no-space', restrictionText(pool)) : undefined;
+}
+
+/** Says why a pool allocates nothing on this host. */
+export function restrictionText(pool: OpenPool): string {
+  if (pool.outsideZone !== undefined) return outsideZoneText([pool]);
+  if (pool.isUnisolated) return `this host cannot isolate pool ${pool.name}`;
+  return `pool ${pool.name} ${pool.isDisabled ? 'is disabled' : 'allocates no address automatically'}`;
 }

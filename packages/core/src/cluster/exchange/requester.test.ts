@@ -46,7 +46,7 @@ it('a joining node requests no space of a pool whose latest zones exclude it, ev
   const node = newcomer(['a']);
   const { state, env } = node.turn();
   const requested = (zones: object) => {
-    const pools = { current: new Map([[pool.name, { ...pool, ...zones }]]) };
+    const pools = { current: new Map([[pool.name, { ...pool, ...zones }]]), wanted: [] };
     const replica = new Proxy(node.replica, {
       get: (real, key) => (key === 'pools' ? pools : Reflect.get(real, key)),
     });
