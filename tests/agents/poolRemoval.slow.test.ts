@@ -98,6 +98,11 @@ it('peers remove their founding pool, and an outdated `pools` does not bring it 
   must(await b.removePool('pods'));
   must(await b.removePool('pods'));
 
+  // A second removal, with another definition, must not hide the first.
+  must(await a.setPool(pods.replace('block=24', 'block=25')));
+  must(await a.setPool(`${pods.replace('block=24', 'block=25')},disabled=true`));
+  must(await a.removePool('pods'));
+
   const late = await add('late', a, { pools: [pods] });
   expect(poolNames(late)).toEqual(['next']);
   expect(own(late)).toEqual([expect.stringMatching(/^10\.246\./)]);

@@ -156,7 +156,7 @@ export function parseProperties(
     const advice =
       fixedSetting.key.toLowerCase() === 'prefix'
         ? `to widen it, run "hedgerow pool grow ${pool.name} CIDR"`
-        : 'add another pool instead';
+        : 'add another pool instead, or remove this one and add it again';
     return refuseBadPool(
       pool.name,
       `${fixedSetting.key} cannot change, because allocated blocks and running containers depend on it; ${advice}`,

@@ -204,7 +204,7 @@ async function rangeObstacle(
   if (range === undefined || !(await isPeer(parts, member))) return undefined;
   return {
     cause: `${name} has the range ${range.prefix}`,
-    remedy: 'Call returnRange() on that peer',
+    remedy: 'Call returnRange() on each such peer',
   };
 }
 
