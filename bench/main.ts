@@ -68,7 +68,7 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
   ranges: { file: 'ranges.ts', what: 'three peers fill a /16 with /24s, beside etcd: a minute' },
   workers: {
     file: 'workers.ts',
-    what: '1,000 ephemeral workers join, die and are removed: hours',
+    what: '1,000 ephemeral workers join, die and are removed: 50 minutes',
   },
   waits: { file: 'waits.ts', what: 'what the program of a peer waits for, beside etcd: a minute' },
   log: {
