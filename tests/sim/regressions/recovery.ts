@@ -383,4 +383,16 @@ export const recovery: readonly Regression[] = [
       'pauses for seconds while it waits for another heir',
     ],
   },
+  {
+    name: 'wipedBlockStaysCommitted',
+    says: 'a block that leaves the run directory before its loss is accepted is neither released nor opened',
+    patches: [
+      {
+        file: 'cluster/blocks/reopenRanges.ts',
+        search: '  reopenUnreleasedBlocks(turn);\n',
+        replace: '',
+      },
+    ],
+    test: ['cluster/blocks/reopenRanges.test.ts', 'before its loss was accepted'],
+  },
 ];

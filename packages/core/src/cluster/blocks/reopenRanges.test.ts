@@ -104,3 +104,10 @@ describe('a closed range opens again', () => {
     expect(actions(node, { type: 'tick' }, withdrawn).join()).not.toMatch(/reopen|publish/);
   });
 });
+
+it('an ordinary block that left the run directory before its loss was accepted opens again', () => {
+  const node = bootedNode();
+  node.apply(wiped);
+  node.apply(withdrawn);
+  expect(actions(node, { type: 'lossAccepted' })).toContain(`publishBlock ${prefix}`);
+});

@@ -16,6 +16,7 @@ export function reopenClosedRanges(turn: Turn): void {
   if (!mayOpenBlocks(state) || state.quarantined) return;
   // A block that was just committed is opened by its own write, once that is stored.
   if (state.inFlight !== undefined || state.register.decided.length > 0) return;
+  reopenUnreleasedBlocks(turn);
   const { blocks } = sliceOf(state, 'blocks');
   let undoubted: ReadonlySet<string> | undefined;
   for (const pool of state.pools.values()) {
@@ -34,6 +35,18 @@ export function reopenClosedRanges(turn: Turn): void {
       sendBlockEffect(turn, { type: 'reopenBlock', pool: pool.name, prefix });
     }
   }
+}
+
+/** Opens the blocks that a quarantine has kept committed, as a restart would. They would otherwise stay unusable. */
+function reopenUnreleasedBlocks(turn: Turn): void {
+  const { blocks, unreleased } = sliceOf(turn.state, 'blocks');
+  if (unreleased.size === 0) return;
+  const undoubted = undoubtedBlocks(turn);
+  for (const [key, { pool: name, prefix }] of unreleased) {
+    const pool = turn.state.pools.get(name);
+    if (pool && !blocks.has(key) && undoubted.has(key)) openCommittedBlock(turn, pool, prefix);
+  }
+  unreleased.clear();
 }
 
 /** Opens an own block that has just left the run directory empty, if it is a range. Returns false if it is none. */

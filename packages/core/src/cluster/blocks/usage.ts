@@ -63,7 +63,7 @@ const allocatablePhases: ReadonlySet<BlockPhase> = new Set(['opening', 'late', '
  * may return it to the reserve.
  */
 export function recordBlockWithdrawn(turn: Turn, pool: string, prefix: Cidr): boolean {
-  const { blocks, blockRequests } = sliceOf(turn.state, 'blocks');
+  const { blocks, blockRequests, unreleased } = sliceOf(turn.state, 'blocks');
   const key = blockKey(pool, prefix);
   blockRequests.delete(key);
   clearAlarm(turn, 'strays', key);
@@ -74,6 +74,7 @@ export function recordBlockWithdrawn(turn: Turn, pool: string, prefix: Cidr): bo
   // that has not booted releases none either, because the boot reopens its blocks.
   if (quarantined || !booted || block.phase === 'lost' || block.phase === 'borrowed') {
     blocks.delete(key);
+    if (quarantined) unreleased.set(key, { pool, prefix });
     updateOrphanAlarm(turn);
     return false;
   }

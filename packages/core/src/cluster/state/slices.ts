@@ -129,6 +129,8 @@ export interface StateSlices {
     held: ReadonlyMap<string, Piece>;
     /** The number of the latest request to the run directory, by `blockKey`, until the block is withdrawn. */
     readonly blockRequests: Map<string, number>;
+    /** The blocks that left the run directory during a quarantine, and so stay committed, by `blockKey`. */
+    readonly unreleased: Map<string, Piece>;
     nextBlockRequest: number;
     /** The cooldowns that travel with their blocks, by `blockKey`. Replaced at each change. */
     cooldowns?: ReadonlyMap<string, BlockCooldown>;
