@@ -65,6 +65,11 @@ it.each([
   expect(cluster.excused.has('a register without a quorum of voting guardians')).toBe(true);
 });
 
+it('a node that boots alone need not open its block of a pool that is being removed', () => {
+  const { script, options } = mainMix(2600073);
+  expect(simulate(script, { ...options, untilMs: 400_000 }).violation).toBe(undefined);
+});
+
 it('with --forget-after, a node that is cut off is forgotten, and stops allocating', () => {
   const actions = [
     { atMs: 0, name: 'forgetAfter', args: [60_000] },

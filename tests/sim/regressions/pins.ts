@@ -46,4 +46,10 @@ export const pins: readonly Regression[] = [
     ],
     situation: 'staticEndsWhileOffline',
   },
+  {
+    name: 'endingPoolBlockReported',
+    says: 'L7 expects a node to open its offline block of a pool that is being removed',
+    patches: [{ file: 'testing/checkers/outsideZone.ts', search: 'isEnding || ', replace: '' }],
+    test: ['../../../tests/sim/mainMix.slow.test.ts', 'a pool that is being removed'],
+  },
 ];
