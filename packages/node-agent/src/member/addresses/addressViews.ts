@@ -89,9 +89,8 @@ export function explainUnavailable(pool: Pool, unavailable: UnavailablePrefix): 
     case 'foreign':
       return `another machine uses it (${unavailable.mac} on ${unavailable.device})`;
     case 'host-or-router':
-      return 'a host of the cluster or a router uses it';
     case 'member-host':
-      return 'a host of the cluster uses it, or a container there that has no allocation';
+      return 'a host of the cluster or a router uses it';
     case 'closed':
       return 'its block is closed; `hedgerow status` on its owner says why';
     case 'outside-zone':
