@@ -173,9 +173,10 @@ export async function holdRecordedAddresses(cleanup: Cleanup): Promise<void> {
 
 /** The parts of an agent that `queryHealth` uses, where `member` owns every address and sends this reply (base64). */
 export function partsWithHealthReply(member: string, reply: string): object {
-  const view = { pools: ['default'], lookup: () => ({ owner: member }) };
+  const pools = { current: new Map([['default', {}]]) };
+  const view = { lookup: () => ({ owner: member }) };
   return {
-    env: { replica: { members: new Set([member]), view } },
+    env: { replica: { members: new Set([member]), pools, view } },
     shell: { state: { member: 'self' } },
     transport: { queryHealth: async () => new Uint8Array(Buffer.from(reply, 'base64')) },
   };

@@ -3,7 +3,6 @@
  * after the backup, so no other host can confirm that an address is free. Only an operator can.
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { storesRegisterAlone } from '@hedgerow/core/internal/cluster';
 import { type Condition, warning, warningText } from '@hedgerow/core/internal/diagnostics';
 import type { Parts } from '../../member/runtime/parts.ts';
 import { rangePools } from '../../member/runtime/poolKinds.ts';
@@ -34,8 +33,12 @@ export class RestoreCheck {
     if (!repeated.ok) return repeated;
     const wasUnverified = note.value !== undefined;
     const isConfirmed = options.alone === true && !repeated.value.includes('alone');
-    const mayLackBindings =
-      isCopied && storesRegisterAlone(shell.state) && rangePools({ env }).length > 0;
+    // The reducer has not started yet, so only the stored set knows the guardians.
+    const { member } = shell.state;
+    const hasGuardians = env.replica.registers
+      .latest(member)
+      ?.members.some((each) => each.member !== member);
+    const mayLackBindings = isCopied && !hasGuardians && rangePools({ env }).length > 0;
     this.#isUnverified = !isConfirmed && (wasUnverified || mayLackBindings);
     if (this.#isUnverified === wasUnverified) return ok(undefined);
     return store.putNotes({ [noteName]: this.#isUnverified ? 'true' : undefined });
