@@ -158,6 +158,26 @@ describe.skipIf(blocked)('an agent with the privileges that it ships with', () =
     expect(await a.agent.ended).toBe(0);
   });
 
+  test('keeps the addresses of its containers from a pool that was added while it was stopped', async () => {
+    const [a, b] = await hosts(['unit', 'pod'], pool);
+    await b.agent.stop();
+    await b.container('old', '10.95.0.5', '10.95.0.6');
+    await a.node.json('pool', 'add', 'lan=10.95.0.0/28,block=28,cooldown=0s', '--yes');
+    await b.start();
+    const isWithheld = async (address: string): Promise<boolean> =>
+      (await a.node.cli('addr', 'show', address)).stdout.includes('has no allocation');
+    await until('the owner withholds them', () => isWithheld('10.95.0.6'));
+    const given = await a.fill('lan');
+    expect(given).toContain('10.95.0.7');
+    expect(given.filter((each) => /\.[56]$/.test(each))).toEqual([]);
+
+    await b.agent.ask('/v1/address/release', { address: '10.95.0.5', force: true });
+    await until('the operator has released one', async () => !(await isWithheld('10.95.0.5')));
+    expect(await isWithheld('10.95.0.6')).toBe(true);
+    await b.sh('ip netns del old');
+    await until('the other is released', async () => !(await isWithheld('10.95.0.6')));
+  });
+
   test('creates, adds and grows no pool over the address of a container on any host', async () => {
     const [a, b] = await hosts(['unit', 'pod'], pool, 'small=10.94.0.0/24');
     await until('they are connected', async () => (await a.agent.status()).peers[0]?.connected);

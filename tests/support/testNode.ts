@@ -15,6 +15,7 @@ import {
 import type { Cleanup } from './cleanup.ts';
 import { type CniAnswer, callCni } from './cni.ts';
 import { freePort } from './freePort.ts';
+import { lastRelease } from './releases.ts';
 import { mustRun, type RunResult, run } from './run.ts';
 
 const binaries = fileURLToPath(new URL('../../dist/bin', import.meta.url));
@@ -104,7 +105,8 @@ export async function createNode(
     async init(...args) {
       const flags = args.flatMap((word) => (word.startsWith('--') ? [word] : ['--pool', word]));
       // Test hosts look like containers to each other, and tests of `import` begin with containers in the pool.
-      if (hedgerow === thisBuild.hedgerow) flags.push('--ignore-live-addresses');
+      const hasOption = hedgerow === thisBuild.hedgerow || hedgerow.includes(`/${lastRelease}/`);
+      if (hasOption) flags.push('--ignore-live-addresses');
       const [command = hedgerow, ...rest] = [...prefix, hedgerow, 'init'];
       const result = await mustRun(command, [
         ...rest,

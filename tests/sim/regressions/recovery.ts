@@ -393,6 +393,9 @@ export const recovery: readonly Regression[] = [
         replace: '',
       },
     ],
-    test: ['cluster/blocks/reopenRanges.test.ts', 'before its loss was accepted'],
+    test: [
+      'cluster/blocks/reopenRanges.test.ts',
+      'if it left the run directory before its loss was accepted',
+    ],
   },
 ];

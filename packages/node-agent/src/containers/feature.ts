@@ -209,6 +209,8 @@ export class Containers implements Feature {
       if (event.records.some(({ body }) => body.owner === host.state.key.member))
         detach(host.watchers.kernel.check(true));
     }
+    // This host may not have been asked before a pool gained addresses, or a migration released them.
+    if (event.type === 'pools' || event.type === 'fences') detach(host.watchers.kernel.check());
     // Inspect the host again, because migrations decide which overlaps with its networks are expected.
     if (event.type === 'fences') host.watchers.networks.check();
   }

@@ -31,8 +31,8 @@ interface HostFindings {
   readonly foreign: ForeignMachines;
   /** Addresses that are live on this host without a claim. */
   readonly held: readonly HeldAddress[];
-  /** Addresses that Docker's own allocator uses on this host, in the space of other members. */
-  readonly usedByDocker: readonly Address[];
+  /** Like `held`, but in the space of other members. This node announces them. */
+  readonly inOtherSpace: readonly HeldAddress[];
   /** Why this host cannot separate isolated pools from the others. */
   readonly isolationObstacle: IsolationObstacle | undefined;
   /** Conflicts between the pools and this host. */
@@ -52,7 +52,7 @@ export interface FindingsStore extends HostFindings {
   setLocalNetwork(near: LocalNetwork): void;
   setForeign(foreign: ForeignMachines): void;
   setHeld(held: readonly HeldAddress[]): void;
-  setUsedByDocker(addresses: readonly Address[]): void;
+  setInOtherSpace(found: readonly HeldAddress[]): void;
   setIsolationObstacle(obstacle: IsolationObstacle | undefined): void;
   setWarnings(warnings: readonly Condition[]): void;
   setHostConflicts(alarms: readonly Alarm[]): void;
@@ -72,7 +72,7 @@ export async function openFindings(
     addresses: localNetwork.addresses,
     foreign: loadForeignMachines(state, log),
     held: loadHeldAddresses(state, log, bootId),
-    usedByDocker: [] as readonly Address[],
+    inOtherSpace: [] as readonly HeldAddress[],
     isolationObstacle: loadIsolationObstacle(state),
     warnings: [] as readonly Condition[],
     hostConflicts: [] as readonly Alarm[],
@@ -89,8 +89,8 @@ export async function openFindings(
     setHeld(found: readonly HeldAddress[]): void {
       findings.held = found;
     },
-    setUsedByDocker(found: readonly Address[]): void {
-      findings.usedByDocker = found;
+    setInOtherSpace(found: readonly HeldAddress[]): void {
+      findings.inOtherSpace = found;
     },
     setIsolationObstacle(found: IsolationObstacle | undefined): void {
       findings.isolationObstacle = found;

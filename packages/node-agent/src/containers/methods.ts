@@ -132,7 +132,7 @@ function findForeignReport({ findings }: Host, address: Address): ForeignStatus 
 }
 
 function findHeldAddress({ env, findings }: Host, address: Address): HeldAddress | undefined {
-  return effectiveHeldAddresses(env, findings.held).find(
+  return [...effectiveHeldAddresses(env, findings.held), ...findings.inOtherSpace].find(
     ({ text }) => text === formatAddress(address),
   );
 }

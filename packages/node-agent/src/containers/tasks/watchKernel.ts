@@ -5,11 +5,10 @@
  * granted. When `check` resolves, plugins and the reducer have the result. An incomplete scan holds what it saw,
  * releases nothing, and is reported.
  *
- * A Docker network without the driver also uses the space of other members. The agent announces those addresses instead.
+ * The agent announces those in the space of other members instead. It looks for them whenever a pool changes too.
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isDeepStrictEqual } from 'node:util';
 import {
   type Address,
   contains,
@@ -17,23 +16,26 @@ import {
   type Prefix,
   prefixOf,
 } from '@hedgerow/core/address';
-import { blockOf, bookPool, reservedReason } from '@hedgerow/core/internal/book';
+import { blockOf, bookPool } from '@hedgerow/core/internal/book';
 import { holderAt, recordPath } from '@hedgerow/core/internal/claims';
 import { containing } from '@hedgerow/core/internal/estate';
 import type { Pool } from '@hedgerow/core/internal/pool';
+import { whyNotAllocatable } from '../../member/machine/poolAddresses.ts';
 import { recordCheckFailure } from '../../member/runtime/failedChecks.ts';
 import type { Task } from '../../member/runtime/tasks.ts';
-import { type PoolSources, withHostsExcluded } from '../../member/status/localPools.ts';
+import { hostsInPools, type PoolSources } from '../../member/status/localPools.ts';
 import { effectiveHeldAddresses } from '../../member/status/unavailable.ts';
 import { intervalTask, serializeRuns } from '../../member/tasks/schedule.ts';
+import { hostPrefix } from '../../support/addresses.ts';
 import { eachInTurns } from '../../support/turns.ts';
 import { type HeldAddress, storeHeldAddresses } from '../findings.ts';
 import type { Host } from '../host.ts';
 import { type AddressScan, describeNamespace, scanAddresses } from '../leaks/index.ts';
 import { runLocation } from '../locations.ts';
 import { nodeFiles } from '../rundir/index.ts';
+import { announceable, findInOtherSpace } from './otherSpace.ts';
 
-/** The interval between scans of the host while any address is held, or a Docker network lacks the driver. */
+/** The interval between scans of the host while any address is held or announced, or a Docker network lacks the driver. */
 const scanIntervalMs = 3_000;
 /**
  * How long to wait for running plugin calls to finish. A DEL may remove a claim this long before the interface, and an
@@ -54,8 +56,8 @@ type Dependencies = Omit<PoolSources, 'findings'> &
 /** The state of the task that tracks held addresses. */
 interface KernelWatchState {
   isRunning: boolean;
-  /** Called when `findings.usedByDocker` has changed. */
-  readonly onDockerAddresses: () => void;
+  /** Called when `findings.inOtherSpace` has changed. */
+  readonly onOtherSpace: () => void;
 }
 
 /** The task that tracks held addresses. */
@@ -64,13 +66,13 @@ export interface KernelWatch extends Task {
    * Looks for live addresses without a claim. With `mayReuse`, it may use a very recent reading of the namespaces.
    */
   check(mayReuse?: boolean): Promise<void>;
-  /** Releases a held address on an operator's confirmation. */
+  /** Releases a held or announced address on an operator's confirmation. */
   release(address: string): void;
 }
 
 /** Creates the task that tracks held addresses. It begins with those that the previous start stored. */
-export function watchKernel(parts: Dependencies, onDockerAddresses: () => void): KernelWatch {
-  const watch: KernelWatchState = { isRunning: false, onDockerAddresses };
+export function watchKernel(parts: Dependencies, onOtherSpace: () => void): KernelWatch {
+  const watch: KernelWatchState = { isRunning: false, onOtherSpace };
   /** The held addresses that an operator released. The task ignores them for as long as they stay live. */
   let ignored: readonly string[] = [];
   const cachedRead = withShortCache(scanAddresses);
@@ -97,6 +99,8 @@ export function watchKernel(parts: Dependencies, onDockerAddresses: () => void):
       ignored = [...ignored, text];
       const stillHeld = parts.findings.held.filter((each) => each.text !== text);
       publishHeldAddresses(parts, stillHeld);
+      const stillLive = parts.findings.inOtherSpace.filter((each) => each.text !== text);
+      publishOtherSpace(parts, watch, stillLive);
     },
     start() {
       watch.isRunning = true;
@@ -109,29 +113,13 @@ export function watchKernel(parts: Dependencies, onDockerAddresses: () => void):
   };
 }
 
-function needsRegularScans(parts: Dependencies): boolean {
-  const { held, usedByDocker } = parts.findings;
-  return held.length > 0 || usedByDocker.length > 0 || driverlessSubnets(parts).length > 0;
-}
-
-/** The subnets of the Docker networks that lie in a pool and lack the driver. A pool under migration has none. */
-function driverlessSubnets({ findings }: Dependencies): readonly Prefix[] {
-  return findings.warnings
-    .filter(({ cause }) => cause === 'docker-network')
-    .map(({ args }) => prefixOf(String(args['network'])));
-}
-
-/** Records the addresses of those networks that lie outside this node's space. Returns true if they have changed. */
-function updateDockerAddresses(parts: Dependencies, { addresses }: AddressScan): boolean {
-  const subnets = driverlessSubnets(parts);
-  const { holdings } = parts.shell.state.register.value.estate;
-  const found = addresses
-    .map(({ address }) => address)
-    .filter((address) => subnets.some((subnet) => contains(subnet, address)))
-    .filter((address) => !holdings.some(({ prefix }) => contains(prefixOf(prefix), address)));
-  if (isDeepStrictEqual(found, parts.findings.usedByDocker)) return false;
-  parts.findings.setUsedByDocker(found);
-  return true;
+/** Docker tells no one when it allocates in a network that lies in a pool and lacks the driver. */
+function needsRegularScans({ findings }: Dependencies): boolean {
+  const { held, inOtherSpace, warnings } = findings;
+  return (
+    held.length + inOtherSpace.length > 0 ||
+    warnings.some(({ cause }) => cause === 'docker-network')
+  );
 }
 
 type ReadAddresses = (isFresh: boolean) => Promise<AddressScan>;
@@ -159,42 +147,72 @@ async function updateHeldAddresses(
   isFresh: boolean,
 ): Promise<void> {
   let observed = await read(isFresh);
-  const firstScanResult = await findUnclaimedAddresses(parts, observed);
-  let held: readonly HeldAddress[] | undefined;
-  if (
-    firstScanResult.size !== parts.findings.held.length ||
-    parts.findings.held.some(({ text }) => !firstScanResult.has(text))
-  ) {
-    // Read the namespaces again after a pause. The task holds or releases an address only if both readings agree.
+  const readAgain = async (): Promise<AddressScan> => {
     await sleep(pluginSettleMs);
     observed = await read(true);
-    const secondScanResult = await findUnclaimedAddresses(parts, observed);
-    const stillHeld = parts.findings.held.filter(
-      ({ text }) => firstScanResult.has(text) || secondScanResult.has(text),
+    return observed;
+  };
+  const confirm = (
+    find: typeof findUnclaimedAddresses,
+    list: 'held' | 'inOtherSpace',
+  ): Promise<readonly HeldAddress[]> =>
+    confirmChanges(
+      () => parts.findings[list],
+      (scan) => find(parts, scan),
+      observed,
+      readAgain,
     );
-    const known = new Set(stillHeld.map(({ text }) => text));
-    held = [
-      ...stillHeld,
-      ...[...secondScanResult.values()].filter(
-        ({ text }) => firstScanResult.has(text) && !known.has(text),
-      ),
-    ];
-  }
+  const inOtherSpace = await confirm(findInOtherSpace, 'inOtherSpace');
+  const held = await confirm(findUnclaimedAddresses, 'held');
   if (!watch.isRunning) return;
-  if (updateDockerAddresses(parts, observed)) watch.onDockerAddresses();
-  held ??= parts.findings.held;
+  const announced = announceable(parts, inOtherSpace);
+  publishOtherSpace(parts, watch, announced);
   recordCheckFailure(parts, 'containers', observed.unseen);
+  const count = held.length + inOtherSpace.length;
+  const protectedCount = Math.min(held.length, maxHeldAddresses) + announced.length;
   recordCheckFailure(
     parts,
     'too-many',
-    held.length > maxHeldAddresses
-      ? `${held.length}, of which it holds ${maxHeldAddresses}`
-      : undefined,
+    count > protectedCount ? `${count}, of which it holds ${protectedCount}` : undefined,
   );
   const hasGrown = publishHeldAddresses(parts, held.slice(0, maxHeldAddresses));
   while (parts.findings.held.length > 0 && watch.isRunning && !parts.poolFiles.write())
     await sleep(scanIntervalMs);
   if (hasGrown) await sleep(pluginSettleMs);
+}
+
+/** Returns the updated list. An address joins or leaves it only if a second reading, after a pause, agrees with the first. */
+async function confirmChanges(
+  current: () => readonly HeldAddress[],
+  find: (scan: AddressScan) => Promise<ReadonlyMap<string, HeldAddress>>,
+  observed: AddressScan,
+  readAgain: () => Promise<AddressScan>,
+): Promise<readonly HeldAddress[]> {
+  const first = await find(observed);
+  if (first.size === current().length && current().every(({ text }) => first.has(text)))
+    return current();
+  const second = await find(await readAgain());
+  const kept = current().filter(({ text }) => first.has(text) || second.has(text));
+  const known = new Set(kept.map(({ text }) => text));
+  return [...kept, ...second.values().filter(({ text }) => first.has(text) && !known.has(text))];
+}
+
+/** Replaces the addresses in the space of other members, and has any change announced. */
+function publishOtherSpace(
+  { findings, log }: Dependencies,
+  watch: KernelWatchState,
+  found: readonly HeldAddress[],
+): void {
+  const before = new Set(findings.inOtherSpace.map(({ text }) => text));
+  const added = found.filter(({ text }) => !before.has(text));
+  if (added.length === 0 && found.length === before.size) return;
+  findings.setInOtherSpace(found);
+  for (const { pool, text, where } of added)
+    log.warn(
+      { pool, address: text },
+      `${text} is live in ${where} without an allocation, so this host asks its owner to withhold it`,
+    );
+  watch.onOtherSpace();
 }
 
 /**
@@ -232,24 +250,33 @@ async function findUnclaimedAddresses(
 ): Promise<ReadonlyMap<string, HeldAddress>> {
   const found = new Map<string, HeldAddress>();
   const { pools } = parts;
-  let poolsWithoutHosts: readonly Pool[] | undefined;
+  let hosts: readonly Prefix[] | undefined;
   const live = addresses.map((each) => ({ ...each, where: describeNamespace(each) }));
   await eachInTurns([...(unseen === undefined ? [] : parts.findings.held), ...live], (each) => {
     const { address, text, where } = each;
-    const at = pools.findIndex(({ prefix }) => contains(prefixOf(prefix), address));
-    const pool = pools[at];
+    const pool = pools.find(({ prefix }) => contains(prefixOf(prefix), address));
     if (pool === undefined || !needsHold(parts, pool, address)) return;
-    poolsWithoutHosts ??= withHostsExcluded(parts, pools);
+    hosts ??= hostsAndRouters(parts);
     // Do not hold gateways, hosts or excluded addresses, because they are never allocated. Do hold an address outside
     // the pool's ranges, because an operator may widen the ranges at any time.
-    const parsedPool = bookPool(poolsWithoutHosts[at] ?? pool);
-    if (
-      (reservedReason(parsedPool, blockOf(parsedPool, address), address) ?? 'outside-range') ===
-      'outside-range'
-    )
+    if (hosts.some((host) => contains(host, address))) return;
+    if ((whyNotAllocatable(pool, address) ?? 'outside-range') === 'outside-range')
       found.set(text, { pool: pool.name, address, text, where });
   });
   return found;
+}
+
+/** Omits this node's own announcement. That also lists live addresses, which it must hold once their space is its own. */
+function hostsAndRouters(parts: Dependencies): readonly Prefix[] {
+  const { findings, env, shell } = parts;
+  findings.readAddresses();
+  const members = hostsInPools(parts).filter(
+    ([member]) => member !== shell.state.member && env.replica.admissions.isAdmitted(member),
+  );
+  return [
+    ...[...findings.addresses, ...findings.localNetwork.routers].map(hostPrefix),
+    ...members.flatMap(([, , prefixes]) => prefixes),
+  ];
 }
 
 function needsHold(parts: Dependencies, pool: Pool, address: Address): boolean {

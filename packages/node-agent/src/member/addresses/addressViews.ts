@@ -89,8 +89,9 @@ export function explainUnavailable(pool: Pool, unavailable: UnavailablePrefix): 
     case 'foreign':
       return `another machine uses it (${unavailable.mac} on ${unavailable.device})`;
     case 'host-or-router':
-    case 'member-host':
       return 'a host of the cluster or a router uses it';
+    case 'member-host':
+      return 'a host of the cluster uses it, or a container there that has no allocation';
     case 'closed':
       return 'its block is closed; `hedgerow status` on its owner says why';
     case 'outside-zone':

@@ -48,9 +48,11 @@ export function unavailableOnNode(sources: PoolSources, pool: Pool): readonly Un
       isClosed: quarantined || isBlockClosed(shell.state, holding),
     }));
   // Withhold the host addresses of departed members too, because their hosts may still be on the LAN. Ignore those of
-  // revoked members, which are not trusted.
+  // revoked members, which are not trusted. The findings replace this host's own announcement, which also lists live
+  // addresses that an import must be able to claim.
   const memberHosts = hostsInPools(sources)
     .filter(([member]) => env.replica.admissions.isAdmitted(member))
+    .filter(([member]) => member !== self || findings === undefined)
     .flatMap(([, , prefixes]) => prefixes);
   return unavailablePrefixes(pool, {
     self,
