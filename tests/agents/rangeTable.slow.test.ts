@@ -61,17 +61,30 @@ it("a peer lists a host's ranges, also while the host is off, and gets none of t
     (await runCommand([command], { HEDGEROW_STATE: dirOf('a'), HEDGEROW_RUN: runDir })).out;
   const status = await hedgerow('status');
   expect(status).toContain('2 hosts, 0 IPv4 and 0 IPv6 addresses in use');
+  expect(status).toContain(`range ${own(a)[0]}  0 of 253 in use`);
+  expect(host.status().pools.map(({ ranges }) => ranges)).toEqual([[four], [six]]);
   expect(status).toMatch(/h +connected .* 0 of 253 +0 of 2\^53 or more/);
 
   await host.stop();
   expect(listed(a)).toEqual([...own(a), four, six].sort());
-  expect(await hedgerow('map')).toMatch(/h +10.244.7.0\/24\n.*h +fd00:244:0:7::\/64/s);
+  expect(await hedgerow('map')).toMatch(
+    /2 taken, 254 free\n.*h +10.244.7.0\/24 +un.*h +fd00:244:0:7::\/64 +un/s,
+  );
   expect(await a.requestRange({ cidr: four })).toMatchObject({
     error: { code: 'taken', message: expect.stringContaining('a range of host h') },
   });
   expect(await a.setPool(flat)).toMatchObject(refused('bad-pool'));
   expect(watched.toSorted()).toEqual([`added ${four}`, `added ${six}`]);
   expect(warned('HEDGEROW_MIXED')).toEqual([]);
+});
+
+it('the map of a host leaves a partly excluded block unassigned, but no wholly withheld one', async () => {
+  const pool =
+    'default=10.244.0.0/22,block=24,subnet=block,exclude=10.244.1.9,static=10.244.2.0/23';
+  must(initCluster({ stateDir: dirOf('h'), cluster: 'lab', pools: [pool] }));
+  const host = await startHost(['10.244.0.0/24']);
+  await until('the range is listed', () => host.map().pools[0]?.ranges?.length === 1);
+  expect(host.map().pools[0]?.unassigned).toEqual(['10.244.1.0/24']);
 });
 
 it('a host with more ranges than it can announce is reported on both sides', async () => {

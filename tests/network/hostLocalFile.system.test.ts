@@ -18,7 +18,7 @@ const hostLocal = '/usr/lib/cni/host-local';
 const needs = {
   root: true,
   netns: true,
-  binaries: [...commonBinaries, 'ping', 'bridge', 'iptables', 'nft'],
+  binaries: [...commonBinaries, 'ping', 'bridge', 'iptables', 'nft', 'jq'],
 };
 /** The settings that `up` writes. */
 const config = 'routes: vxlan\nforwarding: "on"\noffline-blocks: auto\npin-blocks: "on"\n';
@@ -46,6 +46,11 @@ it.skipIf(requires(needs))(
     expect(second).toMatch(/^10\.22\.[1-9]\d*\.2\/24$/);
     await until('the ping is answered', () => birch.type(page.after('reaches the first:')));
     await alder.type(`ip netns exec web ping -c 1 ${second.replace('/24', '')}`);
+    const range = await birch.type(page.after('while the host has none:'));
+    expect(range.stdout.trim()).toBe(second.replace('.2/24', '.0/24'));
+    await until('the tunnels are counted apart from the containers', () =>
+      alder.type('hedgerow status | grep "2 addresses in use, and 2 for the tunnel"'),
+    );
     // The bridge has its gateway now, so the plugin excludes the other blocks.
     const refused = await alder.type(
       `export CNI_ARGS=IP=10.22.1.2; ! ${call('ADD', 'hedgerow-ipam')}`,

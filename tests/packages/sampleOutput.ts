@@ -13,6 +13,7 @@ function withoutValues(text: string): string {
     .replaceAll(/\d+/g, 'N')
     .replaceAll(/ +/g, ' ')
     .replaceAll('N blocks', 'N block')
+    .replaceAll('N addresses', 'N address')
     .replaceAll(/^ \S+ N of N in use\n/gm, '');
 }
 

@@ -20,6 +20,7 @@ export {
   openRangesOf,
   ownRanges,
   prefixesToProbeFirst,
+  rangesIn,
 } from './blocks/index.ts';
 export { checkpointStatus, isCheckpointRefused } from './checkpoints/index.ts';
 export type {

@@ -14,5 +14,5 @@ export { RangeListFollower } from './listChanges.ts';
 export { freeingCall, freesRanges } from './removal.ts';
 export { RangeAttempt, type RangeWant } from './request.ts';
 export { Succession } from './succession.ts';
-export { countRanges } from './use.ts';
+export { countBlocks, countRanges, freeRangeSpace } from './use.ts';
 export { wantOfPools, wantOfPrefixes } from './want.ts';

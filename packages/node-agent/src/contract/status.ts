@@ -136,6 +136,8 @@ export interface PoolStatus {
   readonly name: string;
   readonly prefix: Cidr;
   readonly blockLength: number;
+  /** In a pool with `subnet=block`: this node's ranges. Empty until the node has one and has confirmed that it owns it. */
+  readonly ranges?: readonly Cidr[];
   /** The prefixes that this node owns. Empty while the node is joining and has not confirmed what it owns. */
   readonly holdings: readonly HoldingStatus[];
   /** Free addresses in open blocks, and addresses in reserve. Capped at 2^53 - 1. */
@@ -268,6 +270,8 @@ export interface PoolMap {
   readonly shares: readonly MapShare[];
   /** In a pool with `subnet=block`: the ranges of all hosts and peers, including those that are off, in address order. */
   readonly ranges?: readonly MapRange[];
+  /** With `ranges`: the space that is left for further ranges. It can include blocks in hold-down, which only their owners report. */
+  readonly unassigned?: readonly Cidr[];
 }
 
 /** A range, and the host or peer that has it. */
@@ -331,6 +335,8 @@ export interface NodeReport {
   readonly owned: readonly { readonly pool: string; readonly addresses: number }[];
   /** The status that the member just reported. Absent if it did not reply. */
   readonly told?: NodeTold;
+  /** The pool addresses of the member's tunnel device, which `told` counts as used. Absent if it reported none. */
+  readonly tunnelAddresses?: readonly string[];
 }
 
 /** The status that a member reports about itself. */
@@ -373,6 +379,8 @@ export interface NodeRoutes {
   readonly port?: number;
   /** True if the member's version has `routes: wireguard`. */
   readonly canEncrypt?: boolean;
+  /** The pool addresses of the member's tunnel device. Absent without a tunnel, and up to release 0.8.0. */
+  readonly tunnel?: readonly string[];
   /** Some pool addresses that are live on the member, as targets for the packet probe. */
   readonly addresses: readonly string[];
 }

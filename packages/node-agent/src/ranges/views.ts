@@ -79,13 +79,15 @@ export function withRangeUsage(ranges: OwnRanges, status: PoolStatus): PoolStatu
   const pool = obeyedPools(ranges.node.env).get(status.name);
   if (pool === undefined) return status;
   const byRange = Map.groupBy(ranges.allocations.list(), ({ range }) => range);
+  const isRange = (cidr: string): boolean => ranges.stored.some(({ prefix }) => prefix === cidr);
   let free = 0n;
   const holdings = status.holdings.map((holding) => {
-    if (!ranges.stored.some(({ prefix }) => prefix === holding.prefix)) return holding;
+    if (!isRange(holding.prefix)) return holding;
     const used = byRange.get(holding.prefix)?.length ?? 0;
     const usable = allocatableIn(pool, [holding]);
     if (usable > used) free += usable - BigInt(used);
     return { ...holding, used, usable: capped(usable) };
   });
-  return { ...status, holdings, free: { ...status.free, committed: capped(free) } };
+  const own = holdings.map(({ prefix }) => prefix).filter(isRange);
+  return { ...status, ranges: own, holdings, free: { ...status.free, committed: capped(free) } };
 }

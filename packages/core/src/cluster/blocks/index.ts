@@ -92,6 +92,7 @@ export {
   namedRangesOf,
   openRangesOf,
   ownRanges,
+  rangesIn,
   takesRanges,
 } from './ranges.ts';
 export { reopenClosedRanges, reopenWithdrawnRange } from './reopenRanges.ts';

@@ -111,14 +111,16 @@ export function closedRangesOf(state: NodeState, pool: Pool): readonly Cidr[] {
  * range that the pool now excludes counts while it has a live address, or its gateway is on a bridge.
  */
 export function ownRanges(state: NodeState): readonly Piece[] {
-  const { holdings } = estateOf(state);
   return [...state.pools.values()]
     .filter((pool) => keepsRanges(state, pool))
-    .flatMap((pool) =>
-      ofUse(holdings, pool.name, 'committed')
-        .filter(({ prefix }) => isListedRange(state, pool, prefix))
-        .map(({ prefix }) => ({ pool: pool.name, prefix })),
-    );
+    .flatMap((pool) => rangesIn(state, pool).map((prefix) => ({ pool: pool.name, prefix })));
+}
+
+/** The part of `ownRanges` that lies in one pool in which this host keeps ranges. */
+export function rangesIn(state: NodeState, pool: Pool): readonly Cidr[] {
+  return ofUse(estateOf(state).holdings, pool.name, 'committed')
+    .map(({ prefix }) => prefix)
+    .filter((prefix) => isListedRange(state, pool, prefix));
 }
 
 /** True if a range has a live address, or a bridge of this host has its gateway. */

@@ -104,7 +104,7 @@ async function watchStatus(context: CommandContext): Promise<Result<unknown>> {
 /** `hedgerow map` draws which member owns each part of the pools, as wide as the terminal. */
 export const mapCommand: CommandSpec = {
   usage: 'map',
-  help: 'draw the address space: which host owns each part, and how full it is',
+  help: 'show which host has each range or part of a pool, and how full it is',
   setUp: (command) => {
     command.option('--pool <name>', 'show only this pool');
   },

@@ -20,6 +20,7 @@ function report(pieces: readonly Ownership[], shares: readonly (readonly [string
         ['mb', { name: 'birch' }],
       ]),
       ranges: [],
+      unassigned: () => [],
       view: { pieces: () => pieces, shares: () => new Map(shares) },
     },
     'default',
@@ -129,6 +130,7 @@ describe('the map', () => {
       pools: [{ name: 'six', prefix: 'fd00::/48', blockLength: 122, subnet: 'pool' }],
       members: new Map(),
       ranges: [],
+      unassigned: () => [],
       view: { pieces: () => [piece('fd00::/48', 'm')], shares: () => new Map([['m', 1n << 80n]]) },
     });
     expect(whole.pools[0]?.shares).toEqual([

@@ -1,6 +1,6 @@
 /**
  * Draws the map on a terminal. A pool is divided into equal cells. Each shows the letter of the member that owns most
- * of it, with a sign for its usage below.
+ * of it, with a sign for its usage below. A pool with a range for each host gets the table of `rangeTable.ts` instead.
  */
 import { addressAt, formatAddress, type Prefix, prefixOf, sizeOf } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
@@ -13,10 +13,11 @@ import type {
   PoolMap,
 } from '../../contract/status.ts';
 import { type Badge, badgesOf } from '../../map/badges.ts';
-import { ownedText, rangesByHost, rangesText } from '../../map/hostSpace.ts';
+import { ownedText } from '../../map/hostSpace.ts';
 import type { KnownDuplicate } from '../../member/wording/duplicates.ts';
 import { withPrefixLength } from '../../support/addresses.ts';
 import { formatCount, plural, shortId } from '../../support/text.ts';
+import { rangeTableText } from './rangeTable.ts';
 import { colourByIndex, colourByTone, type Screen, table } from './terminal.ts';
 
 /** The data from which `hedgerow map` draws the pools. */
@@ -45,7 +46,11 @@ const legendEntries: Readonly<Record<string, string>> = {
 /** Draws the output of `hedgerow map`, without a final newline. */
 export function mapText(report: MapData, screen: Screen): string {
   const badges = badgesFor(report);
-  const pools = report.pools.map((pool) => poolText(pool, report, badges, screen));
+  const pools = report.pools.map((pool) =>
+    pool.ranges
+      ? rangeTableText(pool, report.nodes ?? [], alarmLines(pool, report, screen), screen)
+      : poolText(pool, report, badges, screen),
+  );
   return pools.length === 0 ? 'no such pool' : pools.join('\n\n');
 }
 
@@ -101,7 +106,7 @@ function poolText(pool: PoolMap, report: MapData, badges: Badges, screen: Screen
   const shareRows = sortedShares.map((share) => shareRow(share, pool, report, badges, colour));
   return [
     title,
-    ...duplicates.map(({ message }) => `  ${colourByTone('ALARM', 'bad', colour)}  ${message}`),
+    ...alarmLines(pool, report, screen),
     table(rows),
     ...legendLines(usageSigns, cells),
     table(shareRows),
@@ -110,16 +115,24 @@ function poolText(pool: PoolMap, report: MapData, badges: Badges, screen: Screen
   ].join('\n');
 }
 
-/** Each owner with its ranges, or with the space that it owns in a pool without ranges. */
-function hostTable(pool: PoolMap, owners: readonly MapShare[]): readonly string[] {
-  const { ranges, pieces } = pool;
-  const hosts = rangesByHost(pool);
+function alarmLines(
+  pool: PoolMap,
+  { duplicates = [] }: MapData,
+  { colour }: Screen,
+): readonly string[] {
+  return duplicates
+    .filter((each) => each.pool === pool.name)
+    .map(({ message }) => `  ${colourByTone('ALARM', 'bad', colour)}  ${message}`);
+}
+
+/** Each owner with the space that it owns. */
+function hostTable({ pieces }: PoolMap, owners: readonly MapShare[]): readonly string[] {
   const piecesByOwner = Map.groupBy(pieces, ({ owner }) => owner);
   const rows = owners.map(({ member, name }) => [
     name || shortId(member),
-    ranges ? rangesText(hosts.get(member)) : ownedText(piecesByOwner.get(member) ?? []),
+    ownedText(piecesByOwner.get(member) ?? []),
   ]);
-  return rows.length === 0 ? [] : ['', table([['HOST', ranges ? 'RANGES' : 'OWNS'], ...rows])];
+  return rows.length === 0 ? [] : ['', table([['HOST', 'OWNS'], ...rows])];
 }
 
 function rangeNote({ range }: PoolMap): readonly string[] {

@@ -1,6 +1,7 @@
 /** The table of members in `hedgerow status`, with departed and unreachable ones first. */
 import { prefixOf } from '@hedgerow/core/address';
 import type { NodeReport, PeerStatus, PoolUse, Status } from '../../contract/status.ts';
+import { withoutTunnel } from '../../map/hostSpace.ts';
 import { absentEphemeralMembers } from '../../member/wording/notices.ts';
 import { hostAddress } from '../../support/outage.ts';
 import { formatCount, plural, roundedDurationText, shortId } from '../../support/text.ts';
@@ -75,7 +76,9 @@ function totalUsageText(nodes: readonly NodeReport[], groups: readonly PoolGroup
       : `${groups.map(({ label }, at) => `${counts[at]} ${label}`).join(' and ')} addresses`;
   const scopeText =
     reportingNodes.length === nodes.length ? '' : ` on the ${reportingNodes.length} that reported`;
-  return `, ${countText} in use${scopeText}`;
+  const tunnelCount = reportingNodes.flatMap((node) => node.tunnelAddresses ?? []).length;
+  const tunnelText = tunnelCount > 0 ? `, and ${tunnelCount} for the tunnel` : '';
+  return `, ${countText} in use${scopeText}${tunnelText}`;
 }
 
 function stateText({ state }: NodeReport, peer: PeerStatus | undefined, colour: boolean): string {
@@ -144,10 +147,16 @@ function groupsOf(pools: Status['pools']): readonly PoolGroup[] {
   }));
 }
 
-function poolsIn(group: PoolGroup, { told }: NodeReport): readonly PoolUse[] {
-  return told?.pools.filter(({ pool }) => group.includes(pool)) ?? [];
+/** A node's usage of a group's pools, without the addresses of its tunnel. */
+function poolsIn(group: PoolGroup, { told, tunnelAddresses = [] }: NodeReport): readonly PoolUse[] {
+  const pools = told?.pools.filter(({ pool }) => group.includes(pool)) ?? [];
+  return pools.map((pool) => {
+    const blocks = pool.blocks.map((block) => withoutTunnel(block, tunnelAddresses));
+    const tunnelCount = sumOf(pool.blocks, 'used') - sumOf(blocks, 'used');
+    return { ...pool, used: pool.used - tunnelCount, blocks };
+  });
 }
 
-function sumOf(pools: readonly PoolUse[], count: 'used' | 'free'): number {
-  return pools.reduce((sum, pool) => sum + pool[count], 0);
+function sumOf<Key extends string>(items: readonly Record<Key, number>[], count: Key): number {
+  return items.reduce((sum, item) => sum + item[count], 0);
 }

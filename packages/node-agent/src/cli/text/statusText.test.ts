@@ -399,3 +399,37 @@ describe('offline blocks in the status', () => {
     },
   );
 });
+
+describe('a host with a range and a tunnel', () => {
+  const open = { prefix: '10.22.0.0/24', use: 'committed', used: 2, usable: 253 } as const;
+  const pool = {
+    name: 'default',
+    prefix: '10.22.0.0/16',
+    blockLength: 24,
+    ranges: [open.prefix],
+    holdings: [{ ...open, version: 1, size: 256 }],
+    free: { committed: 251, reserve: 32_512 },
+  };
+  const tunnel = { device: 'hedgerow0', port: 4710, addresses: ['10.22.0.2'] };
+
+  test('names the range, and counts neither the tunnel as a container nor spare space', () => {
+    const pools = [{ pool: 'default', used: 2, free: 251, blocks: [open] }];
+    const here: NodeReport = {
+      ...{ member: status.member, name: 'alder', zone: '', dial: [], nodeAddresses: [], owned: [] },
+      state: 'here',
+      told: { version: '1', upMs: 1, clockAheadMs: 0, pools },
+      tunnelAddresses: tunnel.addresses,
+    };
+    const text = statusText({ ...status, pools: [pool], tunnel, nodes: [here] }, plain);
+    expect(text).toContain(
+      'on this host: 1 in use, 1 for the tunnel, 251 free\n  range 10.22.0.0/24  1 of 252 in use\n',
+    );
+    expect(text).toContain('1 host, 1 address in use, and 1 for the tunnel\n');
+    expect(text).toMatch(/this host +1 of 252 /);
+  });
+
+  test('says so while it has no range', () => {
+    const pools = [{ ...pool, ranges: [], holdings: [] }];
+    expect(statusText({ ...status, pools }, plain)).toMatch(/on this host: .*\n {2}no range\n/);
+  });
+});

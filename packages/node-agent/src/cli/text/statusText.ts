@@ -14,6 +14,7 @@ import type {
   Status,
   TunnelStatus,
 } from '../../contract/status.ts';
+import { countInside, noRangeText, withoutTunnel } from '../../map/hostSpace.ts';
 import {
   isRemoved,
   poolsWithoutAddress,
@@ -162,19 +163,30 @@ function sharedNamesText(status: Status): readonly string[] {
 }
 
 function poolText(pool: PoolStatus, status: StatusWithNodes, isVerbose: boolean): string {
-  const committed = pool.holdings.filter((holding) => holding.use === 'committed');
+  const tunnelAddresses = status.tunnel?.addresses ?? [];
+  const holdings = pool.holdings.map((holding) => withoutTunnel(holding, tunnelAddresses));
+  const committed = holdings.filter((holding) => holding.use === 'committed');
   const used = committed.reduce((sum, holding) => sum + holding.used, 0);
   const blocks = `${plural(committed.length, 'block')} of /${pool.blockLength}`;
-  const freeText = `, ${formatCount(pool.free.committed)} free, ${formatCount(pool.free.reserve)} ${isVerbose ? 'in reserve' : 'spare'}`;
+  const tunnelCount = countInside(pool.prefix, tunnelAddresses);
+  const tunnel = tunnelCount > 0 ? `, ${tunnelCount} for the tunnel` : '';
   const durable = pool.durableAddresses ? ` (${pool.durableAddresses} durable)` : '';
-  const usageText = `${used} in use${durable}${pool.disabled || pool.outsideZone ? '' : freeText}`;
-  const rows = isVerbose ? holdingRows(pool.holdings) : briefHoldingRows(pool.holdings);
+  const usageText = `${used} in use${durable}${tunnel}${freeText(pool, isVerbose)}`;
+  const rows = isVerbose ? holdingRows(holdings) : briefHoldingRows(holdings, pool.ranges);
   const title = `pool ${pool.name}  ${pool.prefix}  ${isVerbose ? blocks : 'on this host'}: ${usageText}`;
   const lines = [title, ...(rows.length === 0 ? [] : [table(rows)])];
   return [
     ...lines,
     ...poolNotes(pool, status, isVerbose).filter((note) => note !== undefined),
   ].join('\n');
+}
+
+function freeText({ free, ranges, disabled, outsideZone }: PoolStatus, isVerbose: boolean): string {
+  if (disabled || outsideZone) return '';
+  const text = `, ${formatCount(free.committed)} free`;
+  if (isVerbose) return `${text}, ${formatCount(free.reserve)} in reserve`;
+  // In a pool of ranges, the spare space serves the next hosts, and not this host's containers.
+  return ranges ? text : `${text}, ${formatCount(free.reserve)} spare`;
 }
 
 function poolNotes(
@@ -220,13 +232,17 @@ function holdingRows(holdings: readonly HoldingStatus[]): readonly (readonly str
 }
 
 /** The rows without the reserve, which the pool's title counts, and without the protocol's name for each use. */
-function briefHoldingRows(holdings: readonly HoldingStatus[]): readonly (readonly string[])[] {
+function briefHoldingRows(
+  holdings: readonly HoldingStatus[],
+  ranges: PoolStatus['ranges'],
+): readonly (readonly string[])[] {
   const rows = (use: HoldingStatus['use'], note = ''): readonly (readonly string[])[] =>
     holdingRows(holdings.filter((each) => each.use === use)).map(([what = '', , detail]) => [
-      what,
+      ranges?.includes(what) ? `range ${what}` : what,
       `${detail}${note}`,
     ]);
-  return [...rows('committed'), ...rows('resting', ' of a forgotten host')];
+  const noRange = ranges?.length === 0 ? [[noRangeText]] : [];
+  return [...noRange, ...rows('committed'), ...rows('resting', ' of a forgotten host')];
 }
 
 function holdingsSummaryRow(

@@ -1,4 +1,5 @@
-import { publishedRanges } from '@hedgerow/core/internal/ranges';
+import type { Pool } from '@hedgerow/core/internal/pool';
+import { freeRangeSpace, publishedRanges } from '@hedgerow/core/internal/ranges';
 import type { StatusMethods } from '../../contract/status.ts';
 import { mapReport } from '../status/mapReport.ts';
 import { queryHealth } from '../status/nodeHealth.ts';
@@ -32,8 +33,10 @@ export function statusMethods({
     map: (pool) => {
       const { view, members } = env.replica;
       const ranges = publishedRanges(env.replica);
+      const unassigned = (each: Pool) =>
+        freeRangeSpace({ state: parts.shell.state, env }, each, ranges);
       return mapReport(
-        { network, member, pools: parts.blocks.pools(), members, view, ranges },
+        { network, member, pools: parts.blocks.pools(), members, view, ranges, unassigned },
         pool,
       );
     },

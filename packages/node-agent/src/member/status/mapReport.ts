@@ -1,5 +1,5 @@
 /** Makes the map report out of the ownership view. Pure. */
-import { type Prefix, prefixOf, sizeNumber, sizeOf } from '@hedgerow/core/address';
+import { formatPrefix, type Prefix, prefixOf, sizeNumber, sizeOf } from '@hedgerow/core/address';
 import type { MemberId, NetworkId } from '@hedgerow/core/internal/crypto';
 import type { MemberBody } from '@hedgerow/core/internal/entries';
 import type { OwnershipView } from '@hedgerow/core/internal/ownership';
@@ -14,6 +14,8 @@ interface MapSources {
   readonly pools: readonly Pool[];
   readonly members: ReadonlyMap<MemberId, Pick<MemberBody, 'name' | 'inPools'>>;
   readonly ranges: readonly ListedRange[];
+  /** The space that is left for further ranges in a pool that has ranges. */
+  unassigned(pool: Pool): readonly Prefix[];
   readonly view: Pick<OwnershipView, 'pieces' | 'shares'>;
 }
 
@@ -45,7 +47,10 @@ function poolMap(sources: MapSources, pool: Pool): PoolMap {
       }),
     );
   const { name, blockLength, range } = pool;
-  const rangesField = hasHostRanges(pool) && { ranges: rangesOf(sources, pool) };
+  const rangesField = hasHostRanges(pool) && {
+    ranges: rangesOf(sources, pool),
+    unassigned: sources.unassigned(pool).map(formatPrefix),
+  };
   const rangeField = range && { range };
   return { name, prefix: pool.prefix, blockLength, ...rangeField, pieces, shares, ...rangesField };
 }

@@ -13,6 +13,7 @@ const maxAddresses = 16;
 const routesSchema = z.object({
   mode: z.string().regex(/^[\w-]{1,32}$/),
   port: z.int().exactOptional(),
+  tunnel: z.array(z.string()).max(maxAddresses).exactOptional(),
   canEncrypt: z.boolean().exactOptional(),
   addresses: z.array(z.string()).max(maxAddresses),
 });
@@ -45,7 +46,12 @@ export async function queryRoutes(
   const isSelf = member === parts.shell.state.member;
   const answer = isSelf ? encodeOwnRoutes(parts) : await parts.transport.queryRoutes(member);
   const reply = answer && decodeAnswer(routesSchema, answer);
-  return reply && { ...reply, addresses: filterOwnedAddresses(parts, member, reply.addresses) };
+  if (reply === undefined) return undefined;
+  return {
+    ...reply,
+    ...(reply.tunnel && { tunnel: filterOwnedAddresses(parts, member, reply.tunnel) }),
+    addresses: filterOwnedAddresses(parts, member, reply.addresses),
+  };
 }
 
 /** Drops the addresses that a member does not own, so that it cannot direct a probe elsewhere. */

@@ -5,6 +5,7 @@ import { encode } from 'cborg';
 import * as z from 'zod';
 import type { NodeAlarm, NodeReport, NodeTold } from '../../contract/status.ts';
 import type { Parts } from '../runtime/parts.ts';
+import { queryRoutes } from './nodeRoutes.ts';
 import { decodeAnswer, decodeSummary, ownSummary } from './nodeSummary.ts';
 import { isUnconnectedByDesign } from './peers.ts';
 import { statusOf } from './reports.ts';
@@ -45,9 +46,10 @@ async function nodeReport(parts: Parts, member: MemberId): Promise<NodeReport> {
   });
   const state = stateOf(parts, member);
   const isSelf = member === shell.state.member;
-  const summary = isSelf
-    ? { ...ownSummary(parts), clockAheadMs: 0 }
-    : await queryNode(parts, member);
+  const [summary, tunnelAddresses] = await Promise.all([
+    isSelf ? { ...ownSummary(parts), clockAheadMs: 0 } : queryNode(parts, member),
+    isSelf || state === 'connected' ? queryTunnelAddresses(parts, member) : [],
+  ]);
   const connectedAt = parts.transport.remoteAddresses().get(member);
   const baseReport = {
     member,
@@ -58,8 +60,16 @@ async function nodeReport(parts: Parts, member: MemberId): Promise<NodeReport> {
     ...(connectedAt && { connectedAt }),
     nodeAddresses,
     owned,
+    ...(tunnelAddresses.length > 0 && { tunnelAddresses }),
   };
   return summary === undefined ? baseReport : { ...baseReport, told: summary };
+}
+
+/** This takes a second query, because the usage report has a fixed format. A node without a tunnel saves it. */
+async function queryTunnelAddresses(parts: Parts, member: MemberId): Promise<readonly string[]> {
+  const { routes } = parts.options;
+  if (routes !== 'vxlan' && routes !== 'wireguard') return [];
+  return (await queryRoutes(parts, member))?.tunnel ?? [];
 }
 
 function stateOf(parts: Parts, member: MemberId): NodeReport['state'] {

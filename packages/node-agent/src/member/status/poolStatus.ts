@@ -1,16 +1,18 @@
 /** One pool in a node's status. */
 
-import { prefixOf, sizeNumber, subtract } from '@hedgerow/core/address';
+import { type Cidr, prefixOf, sizeNumber, subtract } from '@hedgerow/core/address';
 import {
   formerOwnersOfHoldDowns,
   freeOf,
   holdDownLeftMs,
   isHoldDownExtended,
+  keepsRanges,
+  rangesIn,
   shownHoldings,
 } from '@hedgerow/core/internal/cluster';
 import { durableAddressCount } from '@hedgerow/core/internal/estate';
 import type { Pool } from '@hedgerow/core/internal/pool';
-import type { PoolStatus } from '../../contract/status.ts';
+import type { HoldingStatus, PoolStatus } from '../../contract/status.ts';
 import { cappedCount } from '../../support/text.ts';
 import { isBlockClosed, type MemberSources, unavailableOnMember } from './localPools.ts';
 import { reportedSize } from './mapReport.ts';
@@ -62,6 +64,7 @@ export function poolStatus(sources: MemberSources, pool: Pool): PoolStatus {
   });
   return {
     ...{ name, prefix, blockLength, holdings, free: { committed, reserve } },
+    ...(keepsRanges(shell.state, pool) && { ranges: confirmedRanges(sources, pool, holdings) }),
     ...(durable > 0 && { durableAddresses: durable }),
     ...(isTooSmallForOffline(shell.state, pool) && { isTooSmallForOffline: true }),
     ...(pool.disabled === true ? { disabled: true } : {}),
@@ -69,4 +72,14 @@ export function poolStatus(sources: MemberSources, pool: Pool): PoolStatus {
     ...(holdDownCommands.length > 0 && { holdDownCommands }),
     ...(isHoldDownExtended(shell.state, name) ? { holdDownExtended: true } : {}),
   };
+}
+
+/** The register on the disk can be outdated, so a range counts only once it is among the holdings that the status shows. */
+function confirmedRanges(
+  { shell }: MemberSources,
+  pool: Pool,
+  holdings: readonly HoldingStatus[],
+): readonly Cidr[] {
+  const shown = new Set(holdings.map(({ prefix }) => prefix));
+  return rangesIn(shell.state, pool).filter((prefix) => shown.has(prefix));
 }

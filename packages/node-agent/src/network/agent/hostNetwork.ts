@@ -102,7 +102,8 @@ class ManagedNetwork implements Feature {
 
   extendRoutesReply(reply: RoutesReply): RoutesReply {
     const { port, addresses = [] } = this.#routes.tunnel?.status() ?? {};
-    return { ...reply, ...(port && { port }), addresses: [...addresses, ...reply.addresses] };
+    const tunnelFields = port && { port, tunnel: addresses };
+    return { ...reply, ...tunnelFields, addresses: [...addresses, ...reply.addresses] };
   }
 
   async health(): Promise<HealthFacts> {
