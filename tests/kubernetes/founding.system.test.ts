@@ -1,7 +1,7 @@
 // The `hedgerow kubernetes` commands against a stand-in for the API. Unlike a real one, it can hold a write while the founder is
 // killed. The commands run with the mounts and rights of the manager's pod.
 
-import { existsSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { must } from '@hedgerow/core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
@@ -261,6 +261,30 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('hedgerow kuber
     await ended;
   });
 
+  it('does not add a removed pool again, and goes on to the next declared one', async () => {
+    const [, birch] = nodes;
+    const keyFile = join(home, 'authority.key');
+    writeFileSync(keyFile, api.value('hedgerow-authority', 'authority.key'), { mode: 0o600 });
+    for (const verb of ['disable', 'rm'])
+      await until(`pool ${verb} succeeds`, async () => {
+        const flags = ['--authority-key', keyFile, ...(verb === 'rm' ? ['--yes'] : [])];
+        const { code, stdout, stderr } = await cli(birch, 'pool', verb, 'wide', ...flags);
+        if (code !== 0) throw new Error(stdout + stderr);
+        return true;
+      });
+
+    const pod = podFor('Deployment', 'hedgerow-manager');
+    const pools = ['wide=10.22.0.0/16,block=22,subnet=block', 'next=10.23.0.0/24'];
+    const args = ['kubernetes', 'manage', ...pools.map((pool) => `--pool=${pool}`)];
+    const { child, ended } = birch.start(pod, { ...(pod.containers[0] as Container), args });
+    const names = await until('the next pool is added', async () => {
+      const listed = must(await callAgent(birch.path('run/hedgerow'), 'GET /v1/pools'));
+      return listed.some(({ name }) => name === 'next') && listed.map(({ name }) => name);
+    }).finally(() => child.kill('SIGKILL'));
+    expect(names.toSorted()).toEqual(['default', 'next']);
+    expect((await ended).stderr).toContain('Pool wide is listed, but was removed');
+  });
+
   describe('with --deleted-means-destroyed', { timeout: patienceMs }, () => {
     let manager: RunningContainer;
     let elm: Kubelet;
@@ -342,7 +366,8 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('hedgerow kuber
       const untilShown = (reason: string) =>
         until(`fir shows ${reason}`, () => {
           const condition = second.condition('fir');
-          return condition?.reason === reason && condition;
+          if (condition?.reason !== reason) throw new Error(JSON.stringify(condition));
+          return condition;
         });
 
       it('drains a node that joined the first cluster with the restored token, so that cluster keeps its whole pool', async () => {
