@@ -37,7 +37,9 @@ describe.skipIf(requires({ binaries: ['chromium'] }))('the live map of hosts wit
     await page.goto(await liveMapUrl(alder.node));
     const card = page.getByRole('article', { name: 'birch', exact: true });
     await card.getByText('fd00:244:0:2::/64').waitFor();
-    await card.getByText('10.244.2.0/24').waitFor();
+    await card.locator('.range', { hasText: '10.244.2.0/24' }).getByText('0 of 253').waitFor();
+    const ownCard = page.getByRole('article', { name: 'alder', exact: true });
+    await ownCard.getByText('1 of 2^53 or more').waitFor();
 
     await agents.get('birch')?.stop();
     await card.getByText('unreachable', { exact: true }).waitFor();
@@ -49,6 +51,7 @@ describe.skipIf(requires({ binaries: ['chromium'] }))('the live map of hosts wit
 
     await page.getByRole('button', { name: 'fd00:244:0:1::2', exact: true }).click();
     await page.locator('.details dd', { hasText: '1 of 2^53 or more in use' }).waitFor();
+    await page.locator('.members td', { hasText: 'fd00:244:0:2::/64' }).waitFor();
     await page.getByRole('combobox', { name: 'Search' }).fill('fd00:244:0:1::/64');
     await page.locator('#found button').first().click();
     await page.locator('.holders td', { hasText: 'web' }).waitFor();

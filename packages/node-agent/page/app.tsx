@@ -47,6 +47,7 @@ export function App({ feed }: { readonly feed: Feed; readonly tick: number }) {
         <HostsView
           {...commonProps}
           listing={listing}
+          usageReports={isPast ? undefined : usageReports}
           onHost={(member) => onChoose({ member })}
           onAddress={onAddress}
         />
@@ -101,8 +102,8 @@ function useScene(
   pool: string,
   reports: Feed['usageReports'] | undefined,
 ): Scene | undefined {
-  const { pools, pieces, blocks } = snapshot;
-  const local = useMemo(() => sceneOf(snapshot, pool), [pools, pieces, blocks, pool]);
+  const { pools, pieces, ranges, blocks } = snapshot;
+  const local = useMemo(() => sceneOf(snapshot, pool), [pools, pieces, ranges, blocks, pool]);
   return useMemo(
     () => (local && reports ? withReportedBlocks(local, reports) : local),
     [local, reports],

@@ -18,6 +18,7 @@ export interface Holder {
 export interface Host extends MemberRow {
   readonly member: MemberId;
   readonly holders: readonly Holder[];
+  readonly tunnelAddresses: readonly string[];
   /** The hosts that it fails to reach. Undefined if that is unknown. */
   readonly unreachable: readonly MemberId[] | undefined;
   readonly missing: MissingMember | undefined;
@@ -37,6 +38,9 @@ export function hostsOf(snapshot: Snapshot, listing: Listing): readonly Host[] {
       member,
       name: nameOf(snapshot, member),
       holders: holdersOf(report?.addresses.filter(isShown) ?? []),
+      tunnelAddresses: (report?.addresses ?? [])
+        .filter(({ network }) => network === tunnelNetwork)
+        .map(({ address }) => address),
       unreachable: unreachableFrom(members, row, report?.unreachable),
       missing: report?.missing,
     };

@@ -5,6 +5,7 @@ import type { ClusterAddress } from '../../src/contract/clusterView.ts';
 import type { Snapshot } from '../../src/map/snapshot.ts';
 import { missingMemberText } from '../../src/member/wording/clusterTexts.ts';
 import { formatList, plural } from '../../src/support/text.ts';
+import type { UsageReport } from '../map/reportedUsage.ts';
 import { Swatch } from '../panels/swatch.tsx';
 import { nameOf } from '../text/names.ts';
 import type { MapSelection } from '../types.ts';
@@ -13,10 +14,13 @@ import { type Holder, type Host, hostsOf, isDown } from './hosts.ts';
 import { type Listing, noListing } from './listing.ts';
 import { maxHostsInTable, Reachability } from './reachability.tsx';
 import { type PoolSpace, spaceByHost } from './space.ts';
+import { SpaceList } from './spaceList.tsx';
 
 interface Props {
   readonly snapshot: Snapshot;
   readonly listing: Listing;
+  /** Undefined for the past. */
+  readonly usageReports: ReadonlyMap<MemberId, UsageReport> | undefined;
   readonly isPast: boolean;
   readonly choice: MapSelection;
   readonly onHost: (member: MemberId) => void;
@@ -32,7 +36,7 @@ export function HostsView(props: Props) {
   );
   const space = useMemo(
     () => spaceByHost(snapshot),
-    [snapshot.pools, snapshot.pieces, snapshot.ranges],
+    [snapshot.pools, snapshot.members, snapshot.pieces, snapshot.ranges],
   );
   const initialCount = hosts.length > maxHostsInTable ? 4 : 12;
   return (
@@ -73,6 +77,7 @@ function countText(holders: readonly Holder[]): string {
 function Card({
   snapshot,
   listing,
+  usageReports,
   choice,
   onAddress,
   host,
@@ -108,14 +113,11 @@ function Card({
         <small>{stateText(host)}</small>
       </h3>
       <p>{[address, reportText(host, listing)].filter(Boolean).join(' · ')}</p>
-      <dl class="space">
-        {space.map(({ pool, text }) => (
-          <div key={pool}>
-            <dt>{pool}</dt>
-            <dd>{text}</dd>
-          </div>
-        ))}
-      </dl>
+      <SpaceList
+        {...{ host, space }}
+        localBlocks={snapshot.blocks}
+        report={usageReports?.get(member)}
+      />
       {unreachableNames.length > 0 && (
         <p class="fault">Cannot reach {formatList(unreachableNames, 3)}</p>
       )}

@@ -9,7 +9,7 @@ import {
   selectableLength,
   zoomToRect,
 } from './camera.ts';
-import { areasAt, cellRects, type Scene, sceneOf, sharesOf } from './scene.ts';
+import { areasAt, cellRects, isSpare, type Scene, sceneOf, sharesOf } from './scene.ts';
 
 const piece = (owner: string) => ({ owner, version: 1, disputed: false });
 const snapshot: Snapshot = {
@@ -42,6 +42,16 @@ test("the scene of a pool has only that pool's areas and blocks, and each member
     ]),
   );
   expect(cellRects(scene, scene.blocks[0] as Scene['blocks'][0])).toHaveLength(64);
+});
+
+test('in a pool of ranges, only the ranges are drawn, and the rest is spare', () => {
+  const pools = { default: { prefix: '10.0.0.0/16', blockLength: 26, hasRanges: true } } as const;
+  const ranges = { 'default birch': { ranges: ['10.0.0.0/26'], isIncomplete: false } };
+  const ofRanges = sceneOf({ ...snapshot, pools, ranges }, 'default') as Scene;
+  expect(ofRanges.rangeAreas?.map(({ prefix }) => formatPrefix(prefix))).toEqual(['10.0.0.0/26']);
+  const places = ['10.0.0.0/26', '10.0.0.64/26', '10.0.128.0/26'].map(prefixOf);
+  expect(places.map((place) => isSpare(ofRanges, place))).toEqual([false, true, false]);
+  expect(places.some((place) => isSpare(scene, place))).toBe(false);
 });
 
 test('areasAt returns the owned areas that overlap a prefix', () => {

@@ -8,7 +8,7 @@ import {
   splitInto,
 } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
-import { type Snapshot, splitKey } from '../../src/map/snapshot.ts';
+import { keyOf, type Snapshot, splitKey } from '../../src/map/snapshot.ts';
 import { type Rect, rectOf } from './hilbert.ts';
 
 /** One piece of the ownership view, and its place on the map. */
@@ -45,6 +45,8 @@ export interface Scene {
   readonly blockLength: number;
   /** Sorted by owner, so that the painter sets each colour once. */
   readonly areas: readonly Area[];
+  /** In a pool with a range for each host: what is drawn instead of `areas`, in the same order. The rest is spare. */
+  readonly rangeAreas?: readonly Area[];
   readonly blocks: readonly Block[];
   /** The addresses in use that other members reported. A total also covers blocks that did not fit into the report. */
   readonly reportedUse?: ReadonlyMap<MemberId, number>;
@@ -63,7 +65,29 @@ export function sceneOf(snapshot: Snapshot, name: string): Scene | undefined {
     const prefix = prefixOf(cidr);
     return [{ prefix, cidr, rect: rectOf(pool, prefix), use, isClosed, used, size, usable }];
   });
-  return { name, pool, blockLength: poolInfo.blockLength, areas, blocks };
+  const scene = { name, pool, blockLength: poolInfo.blockLength, areas, blocks };
+  return poolInfo.hasRanges
+    ? { ...scene, rangeAreas: rangeAreasOf(scene, snapshot.ranges) }
+    : scene;
+}
+
+/** The ranges in each area. An area stays whole if it is disputed, or its owner may have unlisted ranges. */
+function rangeAreasOf({ name, pool, areas }: Scene, ranges: Snapshot['ranges']): readonly Area[] {
+  return areas.flatMap((area) => {
+    const own = ranges[keyOf(name, area.owner)];
+    if (area.isDisputed || own?.isIncomplete) return area;
+    return (own?.ranges ?? [])
+      .map(prefixOf)
+      .filter((range) => overlaps(range, area.prefix))
+      .map((prefix) => ({ ...area, prefix, rect: rectOf(pool, prefix) }));
+  });
+}
+
+/** True for a place in a pool of ranges that has no range, and no block that is known to be open or in hold-down. */
+export function isSpare({ rangeAreas, blocks }: Scene, place: Prefix): boolean {
+  if (rangeAreas === undefined) return false;
+  const taken = [...rangeAreas, ...blocks.filter(({ use }) => use !== 'reserve')];
+  return !taken.some(({ prefix }) => overlaps(prefix, place));
 }
 
 function areasOf(pieces: Snapshot['pieces'], name: string, pool: Prefix): readonly Area[] {

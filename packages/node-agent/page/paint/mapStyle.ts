@@ -5,6 +5,7 @@ import type { Theme } from '../map/colours.ts';
 export interface MapStyle {
   readonly theme: Theme;
   readonly background: string;
+  readonly spare: string;
   readonly text: string;
   readonly alarm: string;
   readonly highlight: string;
@@ -26,6 +27,7 @@ export function readMapStyle(context: CanvasRenderingContext2D, theme: Theme): M
   return {
     theme,
     background: read('--ground'),
+    spare: read('--spare'),
     text: read('--text'),
     alarm,
     highlight: read('--mark'),

@@ -3,7 +3,7 @@ import { formatPrefix } from '@hedgerow/core/address';
 import { mapToScreen, type Size, screenToMap, sideLength } from '../map/camera.ts';
 import { prefixAt, type Rect, rectOf } from '../map/hilbert.ts';
 import { placeLabel } from '../map/labels.ts';
-import { areasAt, type Block, hasCells } from '../map/scene.ts';
+import { areasAt, type Block, hasCells, isSpare } from '../map/scene.ts';
 import { usageText } from '../text/prefixText.ts';
 import { overlayColour } from './mapStyle.ts';
 import type { Picture, VisibleArea } from './picture.ts';
@@ -31,7 +31,8 @@ export function paintNames(
   context.textBaseline = 'top';
   context.fillStyle = overlayColour(0.88);
   if (side >= minLabelledSide) return paintPrefixes(context, picture, side);
-  const blocks = scene.blocks
+  // A range is one block, so its name cannot avoid that.
+  const blocks = (scene.rangeAreas ? [] : scene.blocks)
     .filter(({ use }) => use !== 'reserve')
     .map(({ rect }) => mapToScreen(frame, camera, rect));
   const labelled = new Set<number>();
@@ -114,7 +115,9 @@ function paintPrefixes(context: CanvasRenderingContext2D, picture: Picture, side
       const [area] = areasAt(scene, block);
       const use = blocksInUse.get(text);
       const extraLines = [
-        ...(area === undefined ? [] : [picture.nameOf(area.owner)]),
+        ...(area === undefined
+          ? []
+          : [isSpare(scene, block) ? 'free' : picture.nameOf(area.owner)]),
         ...(use === undefined ? [] : [usageText(use)]),
       ];
       paintLines(context, picture, at, [text, ...extraLines]);

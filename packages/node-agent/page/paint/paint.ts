@@ -19,6 +19,7 @@ export function paint(context: CanvasRenderingContext2D, picture: Picture, scale
   context.fillStyle = style.background;
   context.fillRect(0, 0, size.width, size.height);
   const visibleAreas = findVisibleAreas(picture);
+  if (picture.scene.rangeAreas) paintSpareSpace(context, picture);
   paintAreas(context, picture, visibleAreas);
   paintGrid(context, picture);
   paintBlocks(context, picture);
@@ -29,11 +30,20 @@ export function paint(context: CanvasRenderingContext2D, picture: Picture, scale
 
 function findVisibleAreas({ scene, frame, camera, size }: Picture): readonly VisibleArea[] {
   const visibleAreas: VisibleArea[] = [];
-  for (const area of scene.areas) {
+  for (const area of scene.rangeAreas ?? scene.areas) {
     const screenRect = mapToScreen(frame, camera, area.rect);
     if (isVisible(screenRect, size)) visibleAreas.push({ area, screenRect });
   }
   return visibleAreas;
+}
+
+/** Any host can get a spare range, so the pool's background has no owner's colour. */
+function paintSpareSpace(
+  context: CanvasRenderingContext2D,
+  { scene: { pool }, frame, camera, style }: Picture,
+): void {
+  context.fillStyle = style.spare;
+  fill(context, mapToScreen(frame, camera, rectOf(pool, pool)), 0);
 }
 
 /**

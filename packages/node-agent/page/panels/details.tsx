@@ -141,16 +141,19 @@ function MemberDetails({
             <dd>{row.role}</dd>
           </>
         )}
-        {snapshot.pools[scene.name]?.hasRanges && (
+        {snapshot.pools[scene.name]?.hasRanges ? (
           <>
             <dt>Ranges</dt>
             <dd>{rangesText(snapshot.ranges[keyOf(scene.name, member)])}</dd>
           </>
+        ) : (
+          <>
+            <dt>Owns</dt>
+            <dd>
+              {pieces} {pieces === 1 ? 'prefix' : 'prefixes'} of pool {scene.name}
+            </dd>
+          </>
         )}
-        <dt>Owns</dt>
-        <dd>
-          {pieces} {pieces === 1 ? 'prefix' : 'prefixes'} of pool {scene.name}
-        </dd>
         <dt>Usage</dt>
         <dd>
           {totalUsageText(blocks) ||

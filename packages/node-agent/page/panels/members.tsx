@@ -1,7 +1,8 @@
-/** The table of members: their status, their guardians, and their share of the pool. */
+/** The table of members: their status, their guardians, and their ranges or share of the pool. */
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { useMemo } from 'preact/hooks';
-import type { MemberRow, Snapshot } from '../../src/map/snapshot.ts';
+import { rangesText } from '../../src/map/hostSpace.ts';
+import { keyOf, type MemberRow, type Snapshot } from '../../src/map/snapshot.ts';
 import { type Scene, sharesOf, usedAddressCount } from '../map/scene.ts';
 import { nameOf, percentText } from '../text/names.ts';
 import type { MapSelection } from '../types.ts';
@@ -38,9 +39,13 @@ export function Members({ scene, snapshot, selectedMember, onChoose }: Props) {
             <th scope="col" title="How many guardians of that host this host can reach">
               Guardians
             </th>
-            <th scope="col" class="number" title="The host's share of the pool">
-              Owns
-            </th>
+            {scene.rangeAreas ? (
+              <th scope="col">Range</th>
+            ) : (
+              <th scope="col" class="number" title="The host's share of the pool">
+                Owns
+              </th>
+            )}
             <th scope="col" title="Addresses that the host has allocated in the pool">
               In use
             </th>
@@ -62,7 +67,11 @@ export function Members({ scene, snapshot, selectedMember, onChoose }: Props) {
               </th>
               <Health member={snapshot.members[member]} />
               <Guardians snapshot={snapshot} member={member} />
-              <td class="share">{percentText(shares.get(member) ?? 0)}</td>
+              {scene.rangeAreas ? (
+                <td class="ranges">{rangesText(snapshot.ranges[keyOf(scene.name, member)])}</td>
+              ) : (
+                <td class="share">{percentText(shares.get(member) ?? 0)}</td>
+              )}
               <InUse count={usedAddressCount(scene, snapshot, member)} />
             </tr>
           ))}

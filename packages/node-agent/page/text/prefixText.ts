@@ -3,7 +3,7 @@ import { bitsOf, covers, formatAddress, formatPrefix, type Prefix } from '@hedge
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { Snapshot } from '../../src/map/snapshot.ts';
 import { formatCount } from '../../src/support/text.ts';
-import { areasAt, type Block, type Scene } from '../map/scene.ts';
+import { areasAt, type Block, isSpare, type Scene } from '../map/scene.ts';
 import { nameOf } from './names.ts';
 
 /** Formats a prefix, and omits the length for a single address. */
@@ -44,6 +44,7 @@ export function blocksIn({ blocks }: Scene, place: Prefix): readonly Block[] {
 
 /** Describes a prefix in one line, such as `10.244.3.0/26 alder open, 12 of 64 in use`. */
 export function describePlace(scene: Scene, snapshot: Snapshot, place: Prefix): string {
+  if (isSpare(scene, place)) return `${prefixText(place)}  free`;
   const owners = ownersAt(scene, place);
   const names = owners.slice(0, 3).map((owner) => nameOf(snapshot, owner));
   if (owners.length > names.length) names.push(`${owners.length - names.length} more`);
