@@ -124,6 +124,7 @@ export const findingExamples: Examples<FindingArguments> = {
   runtime: {
     'network-removed': [{ name: 'Docker' }],
     'no-driver': [{ name: 'back', pool: 'back', subnet: '10.72.0.0/16', remedy }],
+    'no-driver-in-range': [{ name: 'back', pool: 'back', subnet: '10.72.0.0/24', remedy }],
     'no-network': [{ name: 'Podman', id: 'podman' }],
     unusable: [
       { name: 'Podman', detail },

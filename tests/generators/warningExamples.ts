@@ -25,6 +25,10 @@ export const warningExamples: Examples<OverlapArguments & WarningArguments> = {
     network: [{ ...network, hasRanges: false }],
     docker: [{ ...network, device: 'docker0' }],
     'docker-network': [{ ...network, device: 'br-0123456789ab' }],
+    'docker-in-range': [
+      { ...network, device: 'br-0123456789ab' },
+      { ...network, device: 'docker0' },
+    ],
     bridge: [bridge],
     'kept-bridge': [{ ...bridge, address }],
     route: [{ ...network, gateway: '198.51.100.1' }],

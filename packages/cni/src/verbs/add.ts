@@ -242,9 +242,11 @@ function buildPoolRequests(
     return badField('ipam.subnets', 'inside the pools');
   const routerCheck = checkRouter(port, place, zonePools, ipam);
   if (!routerCheck.ok) return routerCheck;
+  const outsideBridge = prefixesOutsideBridgeBlock({ port, config }, place, zonePools);
+  if (!outsideBridge.ok) return outsideBridge;
   const requests = requestsForPools(zonePools, { ...ipam, requested }, [
     ...bridgeAddresses(config, zonePools, ipam),
-    ...prefixesOutsideBridgeBlock({ port, config }, zonePools),
+    ...outsideBridge.value,
   ]);
   if (!requests.ok) return requests;
   const requestsFor = (pool: OpenPool): PoolRequest[] =>

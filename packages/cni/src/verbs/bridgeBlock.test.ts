@@ -37,6 +37,53 @@ test.each([{ type: 'ptp' }, { bridge: 'cni1' }, { isGateway: false }, { forceAdd
   },
 );
 
+/** A node whose only range is the subnet of this device. */
+function nodeWithOneRange(device: string): TestNode {
+  const node = createTestNode('10.9.0.8/29');
+  node.files.mkdir('/proc');
+  node.files.mkdir('/proc/net');
+  node.files.writeText(
+    '/proc/net/route',
+    `${device}\t0800090A\t00000000\t0001\t0\t0\t0\tF8FFFFFF\n`,
+  );
+  return node;
+}
+
+test.each([
+  ['cni1', 'ip link delete cni1'],
+  ['hedgerow0', 'docker network rm hedgerow'],
+  ['br-0123456789ab', 'docker network rm 0123456789ab'],
+])('a second bridge is refused in the range of %s, but ptp is not', (device, removal) => {
+  const node = nodeWithOneRange(device);
+  expect(add(node, 'second', ipam, bridge).answer).toMatchObject({
+    code: 7,
+    msg: expect.stringContaining(`the bridge ${device} already has 10.9.0.8/29`),
+    details: expect.stringMatching(`another pool.*"${removal}"`),
+  });
+  expect(ips(add(node, 'routed', ipam, { type: 'ptp' }))).toEqual(['10.9.0.10/29']);
+});
+
+test.each(['*', 'cni0.100'])('a route to the range on %s is no other bridge', (device) => {
+  expect(ips(add(nodeWithOneRange(device), 'c', ipam, bridge))).toEqual(['10.9.0.10/29']);
+});
+
+test("a second bridge takes the host's range that has none", () => {
+  const node = bridgedNode();
+  node.files.writeText('/proc/net/route', 'cni1\t0000090A\t00000000\t0001\t0\t0\t0\tF8FFFFFF\n');
+  expect(ips(add(node, 'c', ipam, bridge))).toEqual(['10.9.0.10/29']);
+});
+
+test('a second bridge is refused in an IPv6 range', () => {
+  const node = bridgedNode();
+  openRanges(node, 'narrow', 'fd09::/48', 'fd09::/64');
+  const none = '0'.repeat(32);
+  const row = `${'fd09'.padEnd(32, '0')} 40 ${none} 00 ${none} 00000100 00000001 00000000 00000001     cni1\n`;
+  node.files.writeText('/proc/net/ipv6_route', row);
+  const narrow = { pools: ['narrow'] };
+  expect(add(node, 'c', narrow, bridge).answer?.msg).toContain('cni1 already has fd09::/64');
+  expect(add(node, 'c', narrow, { ...bridge, bridge: 'cni1' }).status).toBe(0);
+});
+
 /** Publishes a pool with `subnet=block`, and opens these blocks of it. */
 function openRanges(node: TestNode, name: string, prefix: string, ...blocks: readonly string[]) {
   const blockLength = prefixOf(blocks[0] ?? '').length;

@@ -1,11 +1,21 @@
 /**
  * Keeps a bridge's containers in one range of a pool with `subnet=block`. The `bridge` plugin refuses a second IPv4
  * gateway, so an ADD that moved on to another block would fail even after the first had room again. It accepts
- * further IPv6 gateways.
+ * further IPv6 gateways. Also keeps a second bridge out of a range.
  */
-import { covers, formatPrefix, type Prefix, sizeOf, subtract } from '@hedgerow/core/address';
+import { ok } from '@hedgerow/core';
+import { covers, formatPrefix, type Prefix, subtract } from '@hedgerow/core/address';
 import { usableCount } from '@hedgerow/core/internal/book';
-import { blockState, type OpenPool, type RunPlace } from '@hedgerow/core/internal/claims';
+import {
+  blockState,
+  type ConnectedSubnet,
+  connectedSubnets,
+  type OpenPool,
+  openRanges,
+  type RunPlace,
+  routeTableNames,
+  secondBridgeText,
+} from '@hedgerow/core/internal/claims';
 import { type CniResult, cniError } from '../contract/errors.ts';
 import type { Request } from './request.ts';
 
@@ -14,15 +24,43 @@ type Network = Pick<Request, 'port' | 'config'>;
 /** Room for 8,192 routes. */
 const maxTableBytes = 1_048_576;
 
-/** The parts of the pools outside the block whose gateway the network's bridge has. Empty before its first container. */
+/**
+ * The parts of the pools that the network's bridge cannot use: all but the block whose gateway it has, or else the
+ * ranges of other bridges. Refuses if those have all ranges of this host.
+ */
 export function prefixesOutsideBridgeBlock(
   network: Network,
+  place: RunPlace,
   pools: readonly OpenPool[],
-): readonly Prefix[] {
-  return pools.flatMap((pool) => {
+): CniResult<readonly Prefix[]> {
+  const excluded: Prefix[] = [];
+  for (const pool of pools) {
     const blocks = bridgeBlocks(network, pool);
-    return blocks.length === 0 ? [] : subtract(pool.prefix, blocks);
-  });
+    const unusable =
+      blocks.length > 0 ? ok(subtract(pool.prefix, blocks)) : takenRanges(network, place, pool);
+    if (!unusable.ok) return unusable;
+    excluded.push(...unusable.value);
+  }
+  return ok(excluded);
+}
+
+/** The ranges of other bridges. Refuses if the network's bridge has no range yet, and none is left. */
+function takenRanges(
+  network: Network,
+  place: RunPlace,
+  pool: OpenPool,
+): CniResult<readonly Prefix[]> {
+  const connected = connectedBlocks(network, pool);
+  const others = connected.filter((each) => !isOwnDevice(network, each));
+  if (others.length === 0) return ok([]);
+  const ranges = openRanges(network.port.files, place, pool);
+  const bridges = ranges.map((range) => others.find(({ prefix }) => covers(prefix, range)));
+  const [first] = bridges;
+  if (first === undefined || bridges.includes(undefined))
+    return ok(others.map(({ prefix }) => prefix));
+  if (others.length < connected.length) return ok([]);
+  const { message, advice } = secondBridgeText(first);
+  return cniError('config', message, advice);
 }
 
 /** The bridge's block, if this host allocates from it. No further block would then help the network. */
@@ -47,29 +85,27 @@ function bridgeName({ config }: Network): string {
   return String(config.bridge || 'cni0');
 }
 
-/** The blocks of the pool to which the network's bridge is connected, if the bridge is their gateway. */
-function bridgeBlocks(network: Network, pool: OpenPool): readonly Prefix[] {
-  const { port, config } = network;
+/** The blocks of the pool to which the network's bridge is connected, if it can have no further one. */
+export function bridgeBlocks(network: Network, pool: OpenPool): readonly Prefix[] {
+  if (network.config.forceAddress === true || pool.prefix.family !== 4) return [];
+  return connectedBlocks(network, pool)
+    .filter((each) => isOwnDevice(network, each))
+    .map(({ prefix }) => prefix);
+}
+
+/** With `vlan`, the gateway is on a device such as `cni0.100`. */
+function isOwnDevice(network: Network, { device }: ConnectedSubnet): boolean {
+  return `${device}.`.startsWith(`${bridgeName(network)}.`);
+}
+
+/** The blocks of the pool that the host's devices are connected to. Empty unless the network's bridge is a gateway. */
+function connectedBlocks({ port, config }: Network, pool: OpenPool): readonly ConnectedSubnet[] {
   const isGateway = config.isGateway === true || config.isDefaultGateway === true;
-  if (config.type !== 'bridge' || !isGateway || config.forceAddress === true) return [];
-  if (pool.subnet !== 'block' || pool.prefix.family !== 4) return [];
-  const table = port.files.readText('/proc/net/route', maxTableBytes);
+  if (config.type !== 'bridge' || !isGateway || pool.subnet !== 'block') return [];
+  const { family } = pool.prefix;
+  const table = port.files.readText(`/proc/net/${routeTableNames[family]}`, maxTableBytes);
   if (typeof table === 'string') return [];
-  const subnets = table.text
-    .split('\n')
-    .filter((row) => row.startsWith(`${bridgeName(network)}\t`))
-    .map((row) => connectedSubnet(row, pool));
-  return subnets.filter((each): each is Prefix => each !== undefined && covers(pool.prefix, each));
-}
-
-/** The subnet that a row of `/proc/net/route` reaches without a next hop, if it has the size of a block. */
-function connectedSubnet(row: string, { blockLength }: OpenPool): Prefix | undefined {
-  const { 1: destination, 2: nextHop, 7: mask } = row.split('\t');
-  const block: Prefix = { family: 4, value: fromLittleEndian(destination), length: blockLength };
-  const isBlock = fromLittleEndian(mask) === 2n ** 32n - sizeOf(block);
-  return isBlock && fromLittleEndian(nextHop) === 0n ? block : undefined;
-}
-
-function fromLittleEndian(hex = ''): bigint {
-  return BigInt(`0x0${(hex.match(/../g) ?? []).reverse().join('')}`);
+  return connectedSubnets(table.text, family).filter(
+    ({ prefix }) => prefix.length === pool.blockLength && covers(pool.prefix, prefix),
+  );
 }

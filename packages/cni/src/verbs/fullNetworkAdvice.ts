@@ -10,7 +10,7 @@ import { formatSpan, prefixesOf } from '@hedgerow/core/internal/spans';
 import type { CniError } from '../contract/errors.ts';
 import type { IpamConfig } from '../contract/ipam.ts';
 import type { Range } from '../contract/ranges.ts';
-import { prefixesOutsideBridgeBlock } from './bridgeBlock.ts';
+import { bridgeBlocks } from './bridgeBlock.ts';
 import type { Request } from './request.ts';
 
 /** Replaces the general advice in a `no-space` error with the change that gives this network more addresses. */
@@ -39,7 +39,7 @@ function networkAdvice(
   pool: OpenPool,
   poolAdvice: string,
 ): string | undefined {
-  if (prefixesOutsideBridgeBlock(request, [pool]).length > 0)
+  if (bridgeBlocks(request, pool).length > 0)
     return "stop this network's containers and delete its bridge, which has the gateway of a range that this host cannot allocate from";
   const ranges = rangeSets.flat().filter(({ subnet }) => overlaps(subnet, pool.prefix));
   const [range] = ranges;

@@ -56,6 +56,13 @@ export {
   readAgent,
   readLayoutVersion,
 } from './allocation/openRunDir.ts';
+export {
+  type ConnectedSubnet,
+  connectedSubnets,
+  openRanges,
+  routeTableNames,
+  secondBridgeText,
+} from './allocation/rangeBridges.ts';
 export { type AttachRefusal, heldAlready, type Shortage } from './allocation/refused.ts';
 export { searchCandidateBatches } from './allocation/search.ts';
 export { announceName, announceTimeoutMs, namesChangedPath } from './allocation/stickyClaim.ts';

@@ -84,6 +84,10 @@ export interface OpenPoolInfo {
   readonly prefix: string;
   /** Whether containers see the whole pool as their subnet, or a block of it. */
   readonly subnet: 'pool' | 'block';
+  /** The prefix length of a block. */
+  readonly blockLength: number;
+  /** If the pool gives each host a range: those in which this host allocates now, in address order. */
+  readonly ranges?: readonly string[];
   /** The gateway, if a single one serves the whole pool. */
   readonly gateway: string | undefined;
   /** The prefixes that the pool had before it grew. Absent if it never did. */

@@ -87,6 +87,8 @@ export interface ServiceFacts {
 
 /** A Docker network that lacks Hedgerow's driver, so that Docker itself allocates addresses of a pool. */
 export interface DriverlessNetwork {
+  /** True if the subnet lies inside a range of this host. */
+  readonly isInOwnRange?: boolean;
   readonly name: string;
   readonly device: string;
   readonly pool: string;

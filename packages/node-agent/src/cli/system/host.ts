@@ -91,6 +91,10 @@ export interface LocalNode {
   waitUntilReady(options?: { readonly unlessStuck: boolean }): Promise<Result<unknown>>;
   /** Returns when the kernel has the agent's firewall rules and forwarding settings. Code: `install`. */
   waitForForwarding(): Promise<Result<unknown>>;
+  /** This host's open ranges of a pool, in address order. */
+  ranges(pool: string): readonly string[];
+  /** Like `ranges`, but waits for the first one until the timeout. */
+  waitForRanges(pool: string): Promise<readonly string[]>;
   /** The MTU for a new network, if the tunnel needs a smaller one than the runtimes choose. Code: `install`. */
   networkMtu(): Promise<Result<number | undefined>>;
   /** Removes the routes, tunnel and firewall rules of this cluster from the kernel. */

@@ -51,7 +51,7 @@ export function healthText(
 /** Omits the held addresses of Docker networks that lack the driver, because their warning has the remedy. */
 function withoutDriverlessAddresses(status: Status, notices: readonly StatusNotice[]): Status {
   const subnets = notices
-    .filter(({ cause }) => cause === 'docker-network')
+    .filter(({ cause }) => cause === 'docker-network' || cause === 'docker-in-range')
     .map(({ args }) => String(args['network']));
   return { ...status, waiting: status.waiting.filter((each) => !isHeldWithin(each, subnets)) };
 }

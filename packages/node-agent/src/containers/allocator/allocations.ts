@@ -25,6 +25,7 @@ import {
   listAttachments,
   type OpenPool,
   openPoolNames,
+  openRanges,
   outsideZoneText,
   type RunPlace,
   readAgent,
@@ -36,6 +37,7 @@ import {
   whyNotGiven,
   zoneAdvice,
 } from '@hedgerow/core/internal/claims';
+import { hasHostRanges } from '@hedgerow/core/internal/pool';
 import { allocationOf } from '../../contract/allocationOf.ts';
 import type {
   AllocationRefusal,
@@ -73,15 +75,24 @@ export function list(context: AllocatorContext): AllocatorResult<readonly Held[]
 /** See `Allocator.pools`. */
 export function poolInfos(context: AllocatorContext): AllocatorResult<readonly OpenPoolInfo[]> {
   const opened = openRunDir(context);
-  const pools = opened.ok ? allPools(context, opened.value) : refuseWithAdvice(opened.error);
+  if (!opened.ok) return refuseWithAdvice(opened.error);
+  const pools = allPools(context, opened.value);
   if (!pools.ok) return pools;
+  const rangesOf = (pool: OpenPool): readonly string[] =>
+    openRanges(context.host.files, opened.value, pool)
+      .toSorted((a, b) => Number(a.value - b.value))
+      .map(formatPrefix);
   return ok(
     pools.value.map((pool) => {
+      const { subnet, blockLength } = pool;
+      const prefix = formatPrefix(pool.prefix);
       const gateway = pool.gateway === 'none' ? undefined : gatewayOf(pool);
       return {
         name: pool.name,
-        prefix: formatPrefix(pool.prefix),
-        subnet: pool.subnet,
+        prefix,
+        subnet,
+        blockLength,
+        ...(hasHostRanges({ prefix, subnet, blockLength }) && { ranges: rangesOf(pool) }),
         gateway: gateway && formatAddress(gateway),
         ...(pool.grownFrom && { grownFrom: pool.grownFrom }),
         ...(pool.outsideZone && { outsideZone: pool.outsideZone }),

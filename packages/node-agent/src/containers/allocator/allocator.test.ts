@@ -31,11 +31,12 @@ afterAll(async () => {
 
 describe('an allocator beside a running agent', () => {
   it("lists the cluster's pools", () => {
+    const shared = { subnet: 'pool', blockLength: expect.any(Number) };
     expect(docker.pools()).toEqual(
       ok([
-        { name: 'default', prefix: '10.244.0.0/22', subnet: 'pool', gateway: '10.244.0.1' },
-        { name: 'lan', prefix: '10.9.0.0/24', subnet: 'pool', gateway: undefined },
-        { name: 'six', prefix: 'fd00::/112', subnet: 'pool', gateway: 'fd00::1' },
+        { ...shared, name: 'default', prefix: '10.244.0.0/22', gateway: '10.244.0.1' },
+        { ...shared, name: 'lan', prefix: '10.9.0.0/24', gateway: undefined },
+        { ...shared, name: 'six', prefix: 'fd00::/112', gateway: 'fd00::1' },
       ]),
     );
   });

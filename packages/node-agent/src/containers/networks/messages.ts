@@ -19,6 +19,7 @@ export interface OverlapArguments {
     network: NetworkOverlapArgs & { readonly hasRanges: boolean };
     docker: NetworkOverlapArgs;
     'docker-network': NetworkOverlapArgs;
+    'docker-in-range': NetworkOverlapArgs;
     bridge: BridgeOverlapArgs;
     'kept-bridge': BridgeOverlapArgs & { readonly address: string };
     route: PoolPrefix & {
@@ -38,6 +39,10 @@ function overlapText({ pool, prefix, network, device }: NetworkOverlapArgs): str
 function overlapImpactText(args: NetworkOverlapArgs): string {
   return `${overlapText(args)}: containers could get addresses that are in use there, and this host installs no routes between hosts inside that network`;
 }
+
+/** What Docker's own allocator can do inside this host's range. */
+export const ownRangeRiskText =
+  'Other hosts get no addresses there, but Docker can reuse one that Hedgerow allocates on this host, to the tunnel or to a container of another runtime';
 
 /** The catalogue of this warning. */
 export const overlapCatalogue: Catalogue<OverlapArguments, Wording> = {
@@ -64,6 +69,12 @@ export const overlapCatalogue: Catalogue<OverlapArguments, Wording> = {
         message: `${overlapText(args)}. That Docker network was created without "--ipam-driver hedgerow", so a container on another host can get the same address as one of its own`,
         remedy:
           'Run "hedgerow doctor" on this host, which prints the commands that create the network again',
+      }),
+      'docker-in-range': ({ pool, network, device }) => ({
+        message: `Docker's own allocator uses ${network} on ${device}, in this host's range of pool ${pool}. ${ownRangeRiskText}`,
+        remedy: device.startsWith('docker')
+          ? 'Move "bip" in /etc/docker/daemon.json out of the pool, restart Docker, and run "hedgerow up"'
+          : 'Run "hedgerow doctor" on this host, which prints the commands that create the network again',
       }),
       bridge: (args) => ({
         message: overlapImpactText(args),

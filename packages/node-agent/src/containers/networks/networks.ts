@@ -18,6 +18,8 @@ export interface HostNetwork {
   readonly isBridge: boolean;
   /** Set by `withDriverBridges` on the bridge of a Docker network that uses Hedgerow's driver. */
   readonly usesDriver?: true;
+  /** Set by `foreignNetworks` if the network lies inside a range of this host. */
+  readonly isInOwnRange?: true;
   readonly address: Address;
   readonly prefix: Prefix;
 }

@@ -4,6 +4,7 @@ import {
   type Address,
   contains,
   covers,
+  enclosingPrefix,
   formatAddress,
   formatPrefix,
   halves,
@@ -13,7 +14,7 @@ import {
 } from '@hedgerow/core/address';
 import type { Condition } from '@hedgerow/core/internal/diagnostics';
 import type { OwnershipView } from '@hedgerow/core/internal/ownership';
-import type { Pool } from '@hedgerow/core/internal/pool';
+import { hasHostRanges, type Pool } from '@hedgerow/core/internal/pool';
 import { sharedGateway } from '../../member/addresses/poolStep.ts';
 import {
   type HostsOfMembers,
@@ -22,7 +23,7 @@ import {
 } from '../../member/machine/poolAddresses.ts';
 import { shellQuote } from '../../support/text.ts';
 import { isBridgeOfOpenBlock } from './blockBridge.ts';
-import { isPodBridge } from './containerBridges.ts';
+import { isPodBridge, mayBePodBridge } from './containerBridges.ts';
 import type { LocalNetwork } from './localNetwork.ts';
 import { overlapWarning } from './messages.ts';
 import type { HostNetwork, HostRoute } from './networks.ts';
@@ -47,7 +48,16 @@ export function foreignNetworks(
       (isWideEnough && isPodBridge(network, pool)) || isBridgeOfOpenBlock(network, pool, isOpen)
     );
   };
-  return networks.filter((network) => !pools.some((pool) => isOwnBridge(network, pool)));
+  const isInRange = ({ prefix, address }: HostNetwork, pool: Pool): boolean =>
+    hasHostRanges(pool) &&
+    covers(prefixOf(pool.prefix), prefix) &&
+    prefix.length >= pool.blockLength &&
+    isOpen(pool.name, enclosingPrefix(address, pool.blockLength));
+  return networks
+    .filter((network) => !pools.some((pool) => isOwnBridge(network, pool)))
+    .map((network) =>
+      pools.some((pool) => isInRange(network, pool)) ? { ...network, isInOwnRange: true } : network,
+    );
 }
 
 /**
@@ -161,6 +171,8 @@ function networkOverlapWarning(
 ): Condition {
   const { device, prefix } = found;
   const args = { ...poolArgs(pool), network: formatPrefix(prefix), device };
+  if (found.isInOwnRange && found.isBridge && !mayBePodBridge(found))
+    return overlapWarning('docker-in-range', args);
   if (device.startsWith('docker')) return overlapWarning('docker', args);
   if (isContainerBridge(found, routers) && /^br-[0-9a-f]{12}$/.test(device))
     return overlapWarning('docker-network', args);

@@ -118,7 +118,7 @@ function needsRegularScans({ findings }: Dependencies): boolean {
   const { held, inOtherSpace, warnings } = findings;
   return (
     held.length + inOtherSpace.length > 0 ||
-    warnings.some(({ cause }) => cause === 'docker-network')
+    warnings.some(({ cause }) => cause === 'docker-network' || cause === 'docker-in-range')
   );
 }
 

@@ -17,6 +17,7 @@ import {
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { bridgeName, userBridges } from '../../containers/networks/bridges.ts';
 import { isContainerBridge, isPodBridge } from '../../containers/networks/containerBridges.ts';
+import type { HostNetwork } from '../../containers/networks/networks.ts';
 import { familyOf, validAddresses } from '../../support/addresses.ts';
 import { noRules } from '../kernel/sections.ts';
 import { blackholeTable } from '../routes/blackholes.ts';
@@ -67,10 +68,15 @@ export function containerBridges(inputs: KernelInputs): readonly string[] {
   const routed = inputs.pools.filter(({ routes }) => routes !== 'none');
   const uplinks = uplinksOf(inputs);
   const found = inputs.networks
-    .filter((network) => routed.some((pool) => isPodBridge(network, pool)))
+    .filter((network) => routed.some((pool) => needsProxyArp(network, pool)))
     .map(({ device }) => device)
     .filter((device) => !uplinks.includes(device));
   return [...new Set([bridgeName, ...found])].sort();
+}
+
+/** The containers on a range's bridge take the whole range for on-link, though those of `ptp` in it are not. */
+function needsProxyArp(network: HostNetwork, pool: Pool): boolean {
+  return (network.prefix.family === 4 ? isContainerBridge : isPodBridge)(network, pool);
 }
 
 /** Returns the interfaces that lead to other machines. */

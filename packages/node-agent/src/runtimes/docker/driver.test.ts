@@ -109,13 +109,29 @@ it('the driver skips the addresses in --ipam-opt exclude, and serves --ip from t
   ]);
 });
 
+it("a network with the host's range has its gateway, and gets no address outside it when it is full", async () => {
+  const id = await networkOn('10.9.0.0/28');
+  const gateway = await call('RequestAddress', requestBodies.gateway(id));
+  expect(gateway.Address).toBe('10.9.0.1/28');
+  const start = (): Promise<Answer> =>
+    call('RequestAddress', requestBodies.container(id, newMac()));
+  for (let last = 2; last <= 14; last++) expect((await start()).Address).toBe(`10.9.0.${last}/28`);
+  expect((await start()).Error).toContain('no free address in 10.9.0.0/28, the range of this host');
+  expect(must(docker.pools()).find(({ name }) => name === 'blocks')?.ranges).toEqual([
+    '10.9.0.0/28',
+  ]);
+});
+
 describe('a Docker network', () => {
   it.each([
     ['', undefined, /Specify the pool: .*--subnet 10\.244\.0\.0\/22 for default/],
     ['10.1.0.0/16', undefined, /No pool has the prefix 10\.1\.0\.0\/16/],
     ['10.244.1.0/24', undefined, /--subnet 10\.244\.0\.0\/22 --ip-range 10\.244\.1\.0\/24/],
     ['10.244.0.0/22', '10.9.0.0/28', /--ip-range 10\.9\.0\.0\/28 is outside pool default/],
-    ['10.9.0.0/24', undefined, /subnet=pool/],
+    ['', undefined, /--subnet 10\.9\.0\.0\/28 for blocks/],
+    ['10.9.0.0/24', undefined, /on this host, write --subnet 10\.9\.0\.0\/28$/],
+    ['10.9.0.16/28', undefined, /on this host, write --subnet 10\.9\.0\.0\/28$/],
+    ['10.9.0.0/29', undefined, /on this host, write --subnet 10\.9\.0\.0\/28$/],
   ])(
     'with subnet "%s" and range %s is refused with an explanation',
     async (subnet, range, words) => {

@@ -4,7 +4,11 @@
  */
 import { randomBytes } from 'node:crypto';
 import { covers, formatPrefix, type Prefix, parseCidr, prefixOf } from '@hedgerow/core/address';
+import { hasHostRanges } from '@hedgerow/core/internal/pool';
 import { parseSpan } from '@hedgerow/core/internal/spans';
+import type { OpenPoolInfo } from '../../contract/allocator.ts';
+
+type PoolLayout = Pick<OpenPoolInfo, 'prefix' | 'subnet' | 'blockLength' | 'grownFrom'>;
 
 /** The pool of one network on this machine. */
 export interface PoolId {
@@ -28,10 +32,9 @@ const networkIdPrefix = 'ff';
  * True if a network with this subnet can use the pool. One that was created in an earlier cluster may lie outside it,
  * or be a part of it whose gateway and broadcast address the pool would allocate.
  */
-export function fitsPool(
-  subnet: Prefix,
-  { prefix, grownFrom = [] }: { readonly prefix: string; readonly grownFrom?: readonly string[] },
-): boolean {
+export function fitsPool(subnet: Prefix, pool: PoolLayout): boolean {
+  const { prefix, blockLength, grownFrom = [] } = pool;
+  if (hasHostRanges(pool)) return subnet.length === blockLength && covers(prefixOf(prefix), subnet);
   return covers(subnet, prefixOf(prefix)) || grownFrom.includes(formatPrefix(subnet));
 }
 

@@ -10,6 +10,7 @@ import {
   splitList,
 } from '@hedgerow/core/internal/spans';
 import type { Allocator, OpenPoolInfo } from '../../containers/allocator/index.ts';
+import { checkNewRangeNetwork, type ReadRouteTable, rangeGateway } from './hostRange.ts';
 import { formatPoolId, newNetworkId, parsePoolId } from './poolId.ts';
 import { objectField, parseMaskedPrefix, type RequestBody, stringField } from './requestBody.ts';
 import type { Reservations } from './reservations.ts';
@@ -22,7 +23,10 @@ export const gatewayLabel = 'com.docker.network.gateway';
  * of its bridges, and retry forever.
  */
 export function requestPool(
-  { allocator }: { readonly allocator: Allocator },
+  {
+    allocator,
+    readRouteTable,
+  }: { readonly allocator: Allocator; readonly readRouteTable: ReadRouteTable },
   body: RequestBody,
 ): Result<object> {
   const pools = allocator.pools();
@@ -34,13 +38,18 @@ export function requestPool(
   if (!subnet.ok) return subnet;
   const wanted = formatPrefix(subnet.value);
   // Also match the prefixes that a pool had before it grew, because Compose files and Swarm still name them.
-  const pool = pools.value.find(({ prefix, grownFrom = [] }) =>
-    [prefix, ...grownFrom].includes(wanted),
+  const pool = pools.value.find(({ prefix, grownFrom = [], subnet: kind }) =>
+    kind === 'block'
+      ? covers(prefixOf(prefix), subnet.value)
+      : [prefix, ...grownFrom].includes(wanted),
   );
   if (pool === undefined) return refuse('no-pool', noPoolMessage(pools.value, subnet.value));
   if (pool.outsideZone !== undefined)
     return refuse('outside', `Cannot use ${wanted}: ${outsideZoneText([pool])}; ${zoneAdvice}`);
-  if (pool.subnet === 'block') return refuse('blocks', subnetPerBlockMessage(pool));
+  if (pool.ranges !== undefined) {
+    const rangeCheck = checkNewRangeNetwork(pool, subnet.value, readRouteTable);
+    if (!rangeCheck.ok) return rangeCheck;
+  } else if (pool.subnet === 'block') return refuse('blocks', singleAddressMessage(pool));
   const range = parseIpRange(pool, subnet.value, stringField(body, 'SubPool'));
   if (!range.ok) return range;
   const exclude = parseExclusions(objectField(body, 'Options'), subnet.value, pools.value);
@@ -55,7 +64,8 @@ export function requestPool(
   };
   // Include the pool's gateway, because from Docker 29 on a macvlan network does not request one separately. Without
   // this field or `--gateway`, such a network would have no gateway.
-  const Data = pool.gateway ? { [gatewayLabel]: `${pool.gateway}/${subnet.value.length}` } : {};
+  const gateway = pool.ranges ? rangeGateway(subnet.value) : pool.gateway;
+  const Data = gateway ? { [gatewayLabel]: `${gateway}/${subnet.value.length}` } : {};
   return ok({ PoolID: formatPoolId(id), Pool: wanted, Data });
 }
 
@@ -75,7 +85,9 @@ export function releasePool(
 function subnetChoicesText(pools: readonly OpenPoolInfo[]): string {
   const subnetChoices = pools
     .filter(({ outsideZone }) => outsideZone === undefined)
-    .map(({ name, prefix }) => `--subnet ${prefix} for ${name}`);
+    .flatMap(({ name, prefix, subnet, ranges = [] }) =>
+      (subnet === 'block' ? ranges : [prefix]).map((each) => `--subnet ${each} for ${name}`),
+    );
   if (subnetChoices.length === 0 && pools.length > 0) return outsideZoneText(pools);
   return subnetChoices.join(', ') || 'the cluster has none yet, see `hedgerow pool ls`';
 }
@@ -93,15 +105,15 @@ function noPoolMessage(pools: readonly OpenPoolInfo[], subnet: Prefix): string {
   return `${text} is only part of pool ${enclosingPool.name}, and containers see the whole pool as their subnet: write ${suggestedFlags}`;
 }
 
-function subnetPerBlockMessage({ name }: OpenPoolInfo): string {
+function singleAddressMessage({ name }: OpenPoolInfo): string {
   return (
-    `Pool ${name} has a subnet for each block, but a Docker network has one subnet for all its ` +
+    `Pool ${name} has a subnet for each address, but a Docker network has one subnet for all its ` +
     'containers. Use a pool that was created with subnet=pool'
   );
 }
 
 function parseIpRange(
-  { name }: OpenPoolInfo,
+  { name, ranges }: OpenPoolInfo,
   subnet: Prefix,
   text: string,
 ): Result<{ readonly range?: Prefix }> {
@@ -111,7 +123,7 @@ function parseIpRange(
   // Ignore a range that covers the whole subnet, as Docker's own allocator does.
   if (covers(range.value, subnet)) return ok({});
   if (covers(subnet, range.value)) return ok({ range: range.value });
-  const where = `pool ${name}, which is ${formatPrefix(subnet)}`;
+  const where = `${ranges ? "this host's range of " : ''}pool ${name}, which is ${formatPrefix(subnet)}`;
   return refuse('outside', `--ip-range ${text} is outside ${where}`);
 }
 

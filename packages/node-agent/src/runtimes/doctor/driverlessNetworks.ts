@@ -1,6 +1,7 @@
 /** Finds the Docker networks in which Docker's own allocator uses addresses of a pool. */
 import { covers, formatPrefix, type Prefix, prefixOf } from '@hedgerow/core/address';
 import type { FencedPool } from '@hedgerow/core/internal/fence';
+import { hasHostRanges } from '@hedgerow/core/internal/pool';
 import type { DriverlessNetwork, Facts } from '../../cli/doctor/facts.ts';
 import type { Finding } from '../../cli/doctor/findings.ts';
 import type { Host } from '../../cli/system/host.ts';
@@ -18,7 +19,7 @@ export async function gatherDriverlessNetworks(
 ): Promise<readonly DriverlessNetwork[]> {
   const hasDocker =
     runtimes.some(({ id }) => id === 'docker') ||
-    overlaps.some(({ cause }) => cause === 'docker-network');
+    overlaps.some(({ cause }) => cause === 'docker-network' || cause === 'docker-in-range');
   if (!hasDocker) return [];
   const listed = await host.callDocker<readonly DockerNetwork[]>('/networks');
   if (!listed.ok) return [];
@@ -32,18 +33,19 @@ export async function gatherDriverlessNetworks(
     const conflict = findConflict(network, activePools);
     if (conflict === undefined) continue;
     const { pool, subnet } = conflict;
-    const poolPrefix = prefixOf(pool.prefix);
-    // Docker allows one bridge for a subnet, and the driver needs the whole pool as that subnet.
-    const canUsePool =
-      pool.subnet !== 'block' &&
-      covers(poolPrefix, subnet) &&
-      !subnetsInUse.some((each) => covers(poolPrefix, each));
+    const ranges = hasHostRanges(pool) ? host.node.ranges(pool.name) : [];
+    // Docker allows one bridge for a subnet, and the driver needs the whole pool or range as that subnet.
+    const driverSubnet = (pool.subnet === 'block' ? ranges : [pool.prefix]).find(
+      (each) => !subnetsInUse.some((used) => covers(prefixOf(each), used)),
+    );
+    const isInPool = covers(prefixOf(pool.prefix), subnet);
     found.push({
       name: network.Name,
       device: bridgeOf(network),
       pool: pool.name,
       subnet: formatPrefix(subnet),
-      remedy: await recreationRemedy(host, network, canUsePool ? pool.prefix : undefined),
+      isInOwnRange: ranges.some((range) => covers(prefixOf(range), subnet)),
+      remedy: await recreationRemedy(host, network, isInPool ? driverSubnet : undefined),
     });
   }
   return found;
@@ -71,9 +73,11 @@ function findConflict(
   return undefined;
 }
 
-/** Reports each such network as a problem, because every host that has it allocates the same addresses. */
+/** Reports each such network. It is a problem outside the host's range, where other hosts allocate the same addresses. */
 export function checkDriverlessNetworks({ driverless = [] }: Facts): readonly Finding[] {
-  return driverless.map(({ device: _, ...args }) => runtimeFault('runtime', 'no-driver', args));
+  return driverless.map(({ device: _, isInOwnRange, ...args }) =>
+    runtimeFault('runtime', isInOwnRange ? 'no-driver-in-range' : 'no-driver', args),
+  );
 }
 
 /** True for the agent's warning about the bridge of a network that `checkDriverlessNetworks` reports. */

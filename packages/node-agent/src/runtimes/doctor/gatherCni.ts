@@ -2,36 +2,13 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { overlaps, parsePrefix, prefixOf } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import * as z from 'zod';
 import type { CniFacts, NetworkFacts, PluginFacts } from '../../cli/doctor/facts.ts';
 import { listDirectory } from '../../support/files.ts';
 import { readInputBytes } from '../../support/inputFile.ts';
 import { runProgram } from '../../support/programs.ts';
-
-const pluginName = 'hedgerow-ipam';
-
-const pluginSchema = z.looseObject({
-  type: z.string(),
-  bridge: z.string().optional(),
-  ipam: z
-    .looseObject({
-      type: z.string().optional(),
-      pools: z.array(z.string()).optional(),
-      runDir: z.string().optional(),
-    })
-    .optional(),
-});
-/** A network configuration: a plugin list, or the older form with a single plugin. */
-const networkSchema = z.union([
-  z.looseObject({ name: z.string(), plugins: z.array(pluginSchema).min(1) }),
-  pluginSchema
-    .extend({ name: z.string() })
-    .transform((one) => ({ name: one.name, plugins: [one] })),
-]);
-
-type Plugin = z.infer<typeof pluginSchema>;
+import { networkSchema, type Plugin, pluginName, poolNamesOf } from '../setup/cniNetwork.ts';
 
 /** The directories to search. */
 export type CniDirectories = Pick<CniFacts, 'binDirs' | 'confDirs'>;
@@ -102,21 +79,6 @@ async function inspectNetwork(
     const problem = isSchemaError ? 'it is not a network configuration' : (error as Error).message;
     return { ...emptyFacts, problem };
   }
-}
-
-const rangeSchema = z.object({ subnet: z.string() });
-
-/** The pools that a network names, directly or by host-local's subnets. STATUS reports a subnet that is wrong. */
-function poolNamesOf({ ipam = {} }: Plugin, pools: readonly Pool[]): readonly string[] {
-  const { subnet, ranges } = ipam;
-  if (subnet === undefined && ranges === undefined) return ipam.pools ?? ['default'];
-  const subnets = [ipam, ranges].flat(2).flatMap((each) => {
-    const parsed = parsePrefix(rangeSchema.safeParse(each).data?.subnet ?? '');
-    return parsed.ok ? [parsed.value] : [];
-  });
-  return pools
-    .filter(({ prefix }) => subnets.some((each) => overlaps(each, prefixOf(prefix))))
-    .map(({ name }) => name);
 }
 
 /** Calls STATUS, which validates the network's keys, the run directory and the pools. STATUS needs CNI 1.1.0. */

@@ -1,6 +1,8 @@
 /** The faults that `hedgerow doctor` finds in the CNI plugin, the installed runtimes and their services. */
+
 import type { Catalogue, NoArguments, Wording } from '@hedgerow/core/internal/diagnostics';
 import { applyRemedySteps, type FaultRenderer, faultRenderer } from '../../cli/doctor/findings.ts';
+import { ownRangeRiskText } from '../../containers/networks/messages.ts';
 
 type Detail = { readonly detail: string };
 type FilePathArgs = { readonly path: string };
@@ -30,6 +32,8 @@ export interface RuntimeFindingArguments {
   runtime: {
     'network-removed': WithName;
     'no-driver': WithName & WithRemedy & { readonly pool: string; readonly subnet: string };
+    'no-driver-in-range': WithName &
+      WithRemedy & { readonly pool: string; readonly subnet: string };
     'no-network': WithName & { readonly id: string };
     /** `isSetUp` is true if the runtime got its network from `up`, and only fails to answer. */
     unusable: WithName & { readonly detail: string; readonly isSetUp?: boolean };
@@ -122,6 +126,11 @@ export const runtimeFindings: Catalogue<RuntimeFindingArguments, Wording> = {
       'no-driver': ({ name, pool, subnet, remedy }) => ({
         message: `the Docker network ${name} (${subnet}) was created without "--ipam-driver hedgerow", so Docker itself allocates addresses of pool ${pool}, and a container on another host can get the same one`,
         remedy,
+      }),
+      'no-driver-in-range': ({ name, pool, subnet, remedy }) => ({
+        message: `the Docker network ${name} (${subnet}) was created without "--ipam-driver hedgerow", in this host's range of pool ${pool}. ${ownRangeRiskText}`,
+        remedy,
+        severity: 'warning',
       }),
       'no-network': ({ name, id }) => ({
         message: `${name} is installed, but has no Hedgerow network`,

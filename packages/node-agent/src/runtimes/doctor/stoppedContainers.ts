@@ -34,10 +34,12 @@ async function removedNetworks(
   const unused = names.size > 0 ? await unusedPools(host, networks) : [];
   if (unused.length === 0) return [];
   const soleCandidate = unused.length === 1 ? unused[0] : undefined;
+  const subnetOf = (pool: PoolReport | undefined): string | undefined =>
+    pool?.subnet === 'block' ? host.node.ranges(pool.name)[0] : pool?.prefix;
   return [...names].map((network) => ({
     network,
     containers: stopped.filter(({ removed }) => removed.includes(network)).map(({ name }) => name),
-    subnet: (unused.find(({ name }) => name === network) ?? soleCandidate)?.prefix ?? 'CIDR',
+    subnet: subnetOf(unused.find(({ name }) => name === network) ?? soleCandidate) ?? 'CIDR',
   }));
 }
 

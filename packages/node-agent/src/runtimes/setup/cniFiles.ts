@@ -3,6 +3,8 @@ import { join } from 'node:path';
 import type { Host } from '../../cli/system/host.ts';
 import { parseRanges, type UsedRange } from '../../cli/system/ranges.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
+import { findMainPlugin, poolNamesOf } from './cniNetwork.ts';
+import type { NetworkLayout } from './runtime.ts';
 
 /** The directory with the network files of containerd, and of Podman on its CNI backend. */
 export const confDir = '/etc/cni/net.d';
@@ -15,7 +17,8 @@ export const nomadConfDir = '/opt/cni/config';
  */
 export const ownConflistName = 'zz-hedgerow.conflist';
 
-interface CniNetwork {
+/** `link` is set only for a bridge that is its containers' gateway, and `uses` then tells that bridge's pools. */
+interface CniNetwork extends NetworkLayout {
   readonly path: string;
   readonly name: string | undefined;
   /** The plugins that the network calls, including allocators and delegates. */
@@ -64,7 +67,18 @@ function networkOf(path: string, json: unknown): CniNetwork {
     name: typeof name === 'string' ? name : undefined,
     plugins,
     usesHedgerow,
+    ...bridgeLayout(json),
     ranges: ranges.flatMap((range) => parseRanges(range, path, importer)),
+  };
+}
+
+function bridgeLayout(json: unknown): NetworkLayout {
+  const main = findMainPlugin(json);
+  if (main?.type !== 'bridge' || !(main['isGateway'] || main['isDefaultGateway']))
+    return { uses: () => false };
+  return {
+    link: { type: 'bridge', bridge: main.bridge || 'cni0' },
+    uses: (pool) => poolNamesOf(main, [pool]).includes(pool.name),
   };
 }
 

@@ -1,7 +1,8 @@
 /** Detects Docker, and creates its bridge network with Hedgerow's IPAM driver. See docs/how-to/docker.md. */
 
-import { type Result, refuse } from '@hedgerow/core';
-import { overlaps, prefixOf } from '@hedgerow/core/address';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { formatPrefix, overlaps, prefixOf } from '@hedgerow/core/address';
+import { hasHostRanges } from '@hedgerow/core/internal/pool';
 import { type Host, systemctl } from '../../cli/system/host.ts';
 import { writeOwnFiles } from '../../cli/system/ownFiles.ts';
 import { parseRanges, type UsedRange } from '../../cli/system/ranges.ts';
@@ -13,11 +14,13 @@ import { parseJsonRows } from '../../support/runIp.ts';
 import { defaultEngineSocket, defaultSocket } from '../docker/defaults.ts';
 import { fitsPool } from '../docker/poolId.ts';
 import { backendOptions, checkNetworkFitsBackend, missingBackendOption } from './dockerFirewall.ts';
+import { awaitRanges, checkOwnRange, chooseSubnet, whyRangeIsTaken } from './dockerRange.ts';
 import { reconnectContainers } from './dockerReconnect.ts';
 import { placeholderNetworkLabel } from './dockerStopped.ts';
 import { networkPools } from './networkPools.ts';
 import {
   createdByUpLabel,
+  type NetworkLayout,
   type NewNetwork,
   nameTakenText,
   networkName,
@@ -54,8 +57,14 @@ function hasDaemon(host: Host): boolean {
   return host.isInstalled('docker') && typeof host.contentAt(defaultEngineSocket) === 'string';
 }
 
-/** Describes this host's Docker and its networks. Returns an empty list if Docker's daemon is not installed. */
-export async function findDocker(host: Host): Promise<readonly Runtime[]> {
+/**
+ * Describes this host's Docker and its networks. `neighbours` are Hedgerow's networks in the other runtimes. Returns an
+ * empty list if Docker's daemon is not installed.
+ */
+export async function findDocker(
+  host: Host,
+  neighbours: readonly NetworkLayout[],
+): Promise<readonly Runtime[]> {
   if (!hasDaemon(host)) return [];
   const listed = await inspectNetworks(host);
   const networks = listed.ok ? parseJsonRows<DockerNetwork>(listed.value) : [];
@@ -70,6 +79,8 @@ export async function findDocker(host: Host): Promise<readonly Runtime[]> {
     ? nameTakenText
     : undefined;
   const createdByUp = networks.filter(isCreatedByUp).map(({ Name }) => Name);
+  const whySkipped = (target: Host, pools: readonly PoolReport[]): string | undefined =>
+    findNetworkOfUp(ownNetworks, pools) ? undefined : whyNoBridge(target, pools, neighbours);
   return [
     {
       id: 'docker',
@@ -80,21 +91,59 @@ export async function findDocker(host: Host): Promise<readonly Runtime[]> {
       example: `docker run --rm -it --network ${existing?.Name ?? networkName} busybox`,
       stored: stored.find(({ name }) => name === existing?.Name),
       networks: stored,
-      async create(target, network) {
-        const driver = await installDriver(target);
-        if (!driver.ok) return driver;
-        const reused = findNetworkOfUp(ownNetworks, network.pools);
-        const networkResult = await (reused
-          ? checkNetworkFitsBackend(target, reused)
-          : createNetwork(target, network));
-        if (networkResult.ok) await reconnectContainers(target);
-        return networkResult;
-      },
+      whySkipped,
+      create: (target, network) =>
+        setUp(target, network, findNetworkOfUp(ownNetworks, network.pools), neighbours),
       ...(createdByUp.length > 0 && {
         remove: (target: Host) => target.exec('docker', 'network', 'rm', ...createdByUp),
       }),
     },
   ];
+}
+
+/** Installs the driver, and creates the network unless `reused` takes its place or another bridge has the host's range. */
+async function setUp(
+  host: Host,
+  network: NewNetwork,
+  reused: DockerNetwork | undefined,
+  neighbours: readonly NetworkLayout[],
+): Promise<Result<unknown>> {
+  const driver = await installDriver(host);
+  if (!driver.ok) return driver;
+  const done = await (reused
+    ? checkReusedNetwork(host, reused, network.pools)
+    : createNetwork(host, network, neighbours));
+  if (done.ok) await reconnectContainers(host);
+  return done;
+}
+
+async function checkReusedNetwork(
+  host: Host,
+  network: DockerNetwork,
+  pools: readonly PoolReport[],
+): Promise<Result<void>> {
+  for (const { prefix } of rangesOf(network)) {
+    const pool = pools.find((each) => hasHostRanges(each) && fitsPool(prefix, each));
+    if (pool === undefined) continue;
+    const ranges = await awaitRanges(host, pool);
+    if (!ranges.ok) return ranges;
+    const rangeCheck = checkOwnRange(network.Name, formatPrefix(prefix), ranges.value);
+    if (!rangeCheck.ok) return rangeCheck;
+  }
+  return checkNetworkFitsBackend(host, network);
+}
+
+/** Says why Docker can have no bridge in the first of these pools, if so. */
+function whyNoBridge(
+  host: Host,
+  [pool]: readonly PoolReport[],
+  neighbours: readonly NetworkLayout[],
+): string | undefined {
+  if (pool === undefined || !hasHostRanges(pool)) return undefined;
+  const bridges = neighbours.flatMap(({ link, uses }) =>
+    link?.type === 'bridge' && uses(pool) ? link.bridge : [],
+  );
+  return whyRangeIsTaken(host, pool, bridges);
 }
 
 function isCreatedByUp({ Name, Labels }: DockerNetwork): boolean {
@@ -186,7 +235,11 @@ async function installDriver(host: Host): Promise<Result<unknown>> {
   return systemctl(host, 'enable', '--now', 'hedgerow-docker.socket');
 }
 
-async function createNetwork(host: Host, { pools, mtu }: NewNetwork): Promise<Result<unknown>> {
+async function createNetwork(
+  host: Host,
+  { pools, mtu }: NewNetwork,
+  neighbours: readonly NetworkLayout[],
+): Promise<Result<unknown>> {
   const [pool] = pools;
   if (pool === undefined || familyOf(pool.prefix) !== 4) {
     return refuse(
@@ -194,12 +247,25 @@ async function createNetwork(host: Host, { pools, mtu }: NewNetwork): Promise<Re
       'A Docker bridge needs an IPv4 pool. Add one with "hedgerow pool add", or pass --skip docker.',
     );
   }
-  if (pool.subnet === 'block') {
+  if (pool.subnet === 'block' && !hasHostRanges(pool)) {
     return refuse(
       'install',
-      `Pool ${pool.name} gives each host a subnet, but a Docker network needs one for all hosts. Repeat "hedgerow up" with --skip docker.`,
+      `Pool ${pool.name} gives each address a subnet, but a Docker network needs one for all its containers. Repeat "hedgerow up" with --skip docker.`,
     );
   }
+  const subnets = hasHostRanges(pool) ? await awaitRanges(host, pool) : ok([pool.prefix]);
+  if (!subnets.ok) return subnets;
+  const why = whyNoBridge(host, pools, neighbours);
+  if (why === undefined) return createBridge(host, chooseSubnet(host, subnets.value), mtu);
+  host.notify(`note: Docker is skipped, because ${why}`);
+  return ok(undefined);
+}
+
+async function createBridge(
+  host: Host,
+  subnet: string,
+  mtu: number | undefined,
+): Promise<Result<unknown>> {
   const cluster = await host.node.clusterId();
   if (!cluster.ok) return cluster;
   const options = [
@@ -210,7 +276,7 @@ async function createNetwork(host: Host, { pools, mtu }: NewNetwork): Promise<Re
   ];
   const created = await host.exec(
     'docker',
-    ...['network', 'create', '--ipam-driver', 'hedgerow', '--subnet', pool.prefix],
+    ...['network', 'create', '--ipam-driver', 'hedgerow', '--subnet', subnet],
     ...options.map((option) => `--opt=com.docker.network.bridge.${option}`),
     ...(mtu === undefined ? [] : [`--opt=com.docker.network.driver.mtu=${mtu}`]),
     ...['--label', `${createdByUpLabel}=true`, networkName],

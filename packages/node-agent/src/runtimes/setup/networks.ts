@@ -17,10 +17,10 @@ export interface NetworkFacts {
 /** Finds the runtimes and the CNI files, without calling the runtimes in `skip`. */
 export async function gatherNetworks(host: Host, skip: readonly string[]): Promise<NetworkFacts> {
   const cni = readCniFiles(host);
-  const engines = [
-    ...(skip.includes('docker') ? [] : await findDocker(host)),
-    ...(skip.includes('podman') ? [] : await findPodman(host, cni)),
-  ];
+  const podman = skip.includes('podman') ? [] : await findPodman(host, cni);
+  const otherNetworks = [...cni.networks, ...podman.flatMap(({ networks = [] }) => networks)];
+  const docker = skip.includes('docker') ? [] : await findDocker(host, otherNetworks);
+  const engines = [...docker, ...podman];
   const others = await findCni(host, cni, engines.length === 0 && skip.length === 0);
   return { cni, runtimes: [...engines, ...others.filter(({ id }) => !skip.includes(id))] };
 }

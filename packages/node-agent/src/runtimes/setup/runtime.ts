@@ -36,6 +36,9 @@ export interface StoredNetwork {
   readonly missingOption?: string | undefined;
 }
 
+/** The pools of a network, and how it connects its containers. */
+export type NetworkLayout = Pick<StoredNetwork, 'uses' | 'link'>;
+
 /** The network that `up` creates in each runtime. */
 export interface NewNetwork {
   /** At most one pool of each family, IPv4 first. */
@@ -64,6 +67,8 @@ export interface Runtime {
   readonly networks?: readonly StoredNetwork[];
   /** True if the runtime reads its networks from files, and one of them uses Hedgerow. */
   readonly hasFile?: boolean;
+  /** Says why `create` leaves the runtime without a network in these pools, if it does. It needs a ready agent. */
+  whySkipped?(host: Host, pools: readonly PoolReport[]): string | undefined;
   /** Creates the network unless it exists. */
   create(host: Host, network: NewNetwork): Promise<Result<unknown>>;
   /** Removes the network that `up` created. It is present only if the runtime itself stores such a network. */

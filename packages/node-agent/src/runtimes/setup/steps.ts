@@ -57,6 +57,19 @@ export function networkSteps(
   }));
 }
 
+/** Returns the ids of the runtimes to which the steps of `networkSteps` gave no network. */
+export async function runtimesLeftOut(
+  host: Host,
+  runtimes: readonly Runtime[],
+): Promise<readonly string[]> {
+  const all = await host.node.pools();
+  const pools = all.ok ? networkPools(all.value) : all;
+  if (!pools.ok) return [];
+  return runtimes
+    .filter((runtime) => !runtime.obstacle && runtime.whySkipped?.(host, pools.value))
+    .map(({ id }) => id);
+}
+
 /** The containers that one runtime has on the network of `up`. */
 export interface AttachedContainers {
   readonly program: string;

@@ -3,6 +3,7 @@ import type { Result } from '@hedgerow/core';
 import { authorityKeyPath } from '../../../member/index.ts';
 import { checkEncryption, withSafeRouteMode } from '../../../network/setup/encryption.ts';
 import { recordRuntimes } from '../../../runtimes/setup/runtimeRecord.ts';
+import { runtimesLeftOut } from '../../../runtimes/setup/steps.ts';
 import { printResult } from '../../output.ts';
 import type { Host } from '../../system/host.ts';
 import { parseReleaseDurable } from '../departures.ts';
@@ -38,9 +39,11 @@ export async function bringUp(context: CommandContext): Promise<Result<unknown>>
   if (!outcome.ok) return explainFailure(context, outcome.error);
   if (outcome.value === 'dry-run') return outcome;
   await flushEtcToDisk(host);
-  const recorded = recordRuntimes(host, facts.value.runtimes, skip);
+  const leftOut = await runtimesLeftOut(host, facts.value.runtimes);
+  const runtimes = facts.value.runtimes.filter(({ id }) => !leftOut.includes(id));
+  const recorded = recordRuntimes(host, runtimes, [...skip, ...leftOut]);
   if (!recorded.ok) return recorded;
-  return printUpReport(context, facts.value, request.value);
+  return printUpReport(context, { ...facts.value, runtimes }, request.value);
 }
 
 /** Runs `hedgerow down`. A script must pass --yes. */

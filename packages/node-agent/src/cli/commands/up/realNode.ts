@@ -1,12 +1,13 @@
 /** The `LocalNode` of this machine, built from the functions behind `init`, `join`, `status` and `leave`. */
 
 import { existsSync } from 'node:fs';
-import { ok, type Result } from '@hedgerow/core';
+import { must, ok, type Result } from '@hedgerow/core';
 import { decodeGenesis } from '@hedgerow/core/internal/membership';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { apiSocketPath, callAgent } from '../../../api/index.ts';
 import { earlierClusterId } from '../../../containers/commands/earlierCluster.ts';
 import { readRunDirPools } from '../../../containers/doctor/gather.ts';
+import { readHostRanges } from '../../../containers/hostRanges.ts';
 import { findStoredMember, liveHolders } from '../../../containers/liveContainers.ts';
 import { readBootId } from '../../../containers/rundir/index.ts';
 import { removeDnsState } from '../../../dns/setup/steps.ts';
@@ -26,7 +27,7 @@ import { withDockerNames } from '../../../runtimes/commands/dockerNames.ts';
 import { mkdirDurably, removeDurably, renameDurably } from '../../../support/disk.ts';
 import { probeNetwork, tunnelNetwork } from '../../../support/holderNames.ts';
 import { isSocketListening } from '../../../support/sockets.ts';
-import { type OnWait, retryAcrossRestart } from '../../agentCalls.ts';
+import { type OnWait, retryAcrossRestart, waitFor } from '../../agentCalls.ts';
 import { type Config, parseDuration } from '../../config/index.ts';
 import { waitUntilAbleToLeave } from '../../leaveCheck.ts';
 import { removalAlarmCode, waitUntilReady } from '../../readiness.ts';
@@ -98,12 +99,27 @@ export function realNode(
     },
     waitUntilReady: (options) => waitUntilReady(run, timeout, { ...options, onWait: watch() }),
     waitForForwarding: () => waitForForwarding(run, timeoutMs),
+    ranges: (pool) => rangesOf(run, pool),
+    waitForRanges: (pool) => waitForRanges(run, pool, timeoutMs),
     networkMtu: () => withRetry(() => networkMtu(run, timeoutMs)),
     removeRouting: (cluster) =>
       clearKernel(cluster, routedPools(run), new AgentEnabledForwarding(run, readBootId())),
     removeRunDirectory: () => removeDurably(run, { recursive: true }),
     archive: (directory) => archiveNodeState(config, directory),
   };
+}
+
+function rangesOf(run: string, pool: string): readonly string[] {
+  return readHostRanges(run).get(pool) ?? [];
+}
+
+async function waitForRanges(
+  run: string,
+  pool: string,
+  timeoutMs: number,
+): Promise<readonly string[]> {
+  const hasRange = (ranges: readonly string[]): boolean => ranges.length > 0;
+  return must(await waitFor(async () => ok(rangesOf(run, pool)), hasRange, timeoutMs));
 }
 
 async function mustEncrypt(run: string): Promise<boolean> {

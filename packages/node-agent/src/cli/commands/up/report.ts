@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import { dnsDomain, dnsProbePath } from '@hedgerow/core/internal/claims';
 import { callAgent } from '../../../api/index.ts';
+import { readHostRanges } from '../../../containers/hostRanges.ts';
 import type { Status } from '../../../contract/status.ts';
 import { defaultUpMode, routeModeOf, scriptFile, scriptState } from '../../../network/index.ts';
 import { networkPools } from '../../../runtimes/setup/networkPools.ts';
@@ -97,6 +98,7 @@ export async function printClosingLines(
   const stateLines = [
     clusterText(outcome, outageMembers),
     ...(isReady ? [await hostIsUpText(config.run, status)] : []),
+    ...rangeLines(config.run),
     ...liveMapLines(config, status, request.hidesToken),
     ...(routeModeOf({ routes }).hasTunnel ? [tunnelText(status)] : []),
   ];
@@ -117,12 +119,11 @@ export async function printClosingLines(
     ...(request.hidesToken ? [hiddenTokenNote] : []),
     ...(isRepeated ? [] : firstStepLines(config.run, examples, isReady)),
   ];
-  const hosts = outageMembers.members.map(nameOrId);
   const result = {
     member,
     network,
     outcome,
-    hosts,
+    hosts: outageMembers.members.map(nameOrId),
     token: nextHostToken.token,
     forget: lostAdvice.commands,
     todo: setupStepsLeft,
@@ -188,6 +189,15 @@ async function hostIsUpText(runDir: string, { pools }: Status): Promise<string> 
     ? chosenPools.value.map(({ name }) => name).join(' and ')
     : 'none';
   return `This host is up. Pools: ${pools.map(({ name, prefix }) => `${name}=${prefix}`).join(', ')}. The networks that "up" creates here use ${poolNamesText}.`;
+}
+
+function rangeLines(runDir: string): readonly string[] {
+  return [...readHostRanges(runDir)]
+    .filter(([, ranges]) => ranges.length > 0)
+    .map(
+      ([pool, ranges]) =>
+        `This host's ${ranges.length > 1 ? 'ranges' : 'range'} in pool ${pool}: ${ranges.join(', ')}`,
+    );
 }
 
 /**

@@ -49,6 +49,8 @@ class State {
   stopped: Record<'docker' | 'podman', string[]> = { docker: [], podman: [] };
   member: LocalMember | undefined;
   pools: readonly Pool[] = [];
+  /** The host's ranges, in a pool with `subnet=block`. */
+  ranges: string[] = [];
   peers = 0;
   durable = 0;
   keepsDurable = false;
@@ -124,6 +126,8 @@ export class FakeHost implements Host {
     waitUntilRunning: async () => undefined,
     waitUntilReady: async () => this.ask(true),
     waitForForwarding: async () => this.ask(true),
+    ranges: () => this.state.ranges,
+    waitForRanges: async () => this.state.ranges,
     networkMtu: async () => this.ask(1450),
     removeRouting: async () => this.change({ hasRouting: false, routes: [] }),
     removeRunDirectory: () => {

@@ -1,5 +1,6 @@
 /** Explains why the packet probe got no address in a network that may use only a part of its pool. */
 
+import { hasHostRanges } from '@hedgerow/core/internal/pool';
 import type { Facts } from '../../../cli/doctor/facts.ts';
 import type { Host } from '../../../cli/system/host.ts';
 import { isFullNetwork, poolsWithoutAddress } from '../../../member/wording/conditions.ts';
@@ -14,7 +15,11 @@ export async function explainFullNetwork(
   host: Host,
 ): Promise<Pick<PacketFacts, 'repair' | 'fullIn'> | undefined> {
   if (!allocatesFrom(facts, network)) return undefined;
-  const repair = `remove some of its containers, or ${await wideningRemedy(network, host)}`;
+  const pool = facts.pools.find(({ name }) => network.pools.includes(name));
+  const repair =
+    pool && hasHostRanges(pool)
+      ? 'remove some of its containers. If its subnet is no longer the range of this host, "hedgerow up" says how to replace it'
+      : `remove some of its containers, or ${await wideningRemedy(network, host)}`;
   return { repair, fullIn: network.pools };
 }
 
