@@ -264,7 +264,8 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('hedgerow kuber
   it('does not add a removed pool again, and goes on to the next declared one', async () => {
     const [, birch] = nodes;
     const keyFile = join(home, 'authority.key');
-    writeFileSync(keyFile, api.value('hedgerow-authority', 'authority.key'), { mode: 0o600 });
+    const key = api.value('hedgerow-authority', 'authority.key') ?? '';
+    writeFileSync(keyFile, key, { mode: 0o600 });
     for (const verb of ['disable', 'rm'])
       await until(`pool ${verb} succeeds`, async () => {
         const flags = ['--authority-key', keyFile, ...(verb === 'rm' ? ['--yes'] : [])];
