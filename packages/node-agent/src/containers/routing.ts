@@ -12,8 +12,8 @@ export interface Routing {
   /** Undefined unless the agent writes the routes to other members. */
   readonly probeRoutes: ProbeRoutes | undefined;
   /**
-   * Resolves when a block of this pool may open: a routing daemon can announce it, and the agent has tried to isolate the pool.
-   * Undefined if the pool needs neither.
+   * Resolves when a block of this pool may open: a routing daemon can announce it, and the agent has tried to write the
+   * rules of a new or isolated pool. Undefined if there is nothing to wait for.
    */
   prepareBlock(pool: string): Promise<void> | undefined;
 }

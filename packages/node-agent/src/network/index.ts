@@ -1,4 +1,5 @@
 export { desiredState, emptyState, unmanagedState } from './desiredState.ts';
+export type { RoundGoal } from './earlyRoutes.ts';
 export {
   type BridgeRestriction,
   readBridgeRestrictions,

@@ -1,10 +1,16 @@
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import type { Ownership } from '@hedgerow/core/internal/ownership';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { desiredState } from './desiredState.ts';
 import type { ChangeScope } from './kernel/kernelEvents.ts';
 import { KernelLoop } from './loop.ts';
-import { FakeKernel, testInputs } from './testKernel.ts';
+import type { KernelInputs } from './state.ts';
+import { FakeKernel, testInputs, testPools } from './testKernel.ts';
 
-const desired = vi.fn(async () => desiredState(testInputs()));
+let inputs: KernelInputs;
+const desired = vi.fn(async () => ({
+  state: desiredState(inputs),
+  recompute: () => desiredState(inputs),
+}));
 const onError = vi.fn();
 let kernel: FakeKernel;
 let loop: KernelLoop;
@@ -13,6 +19,7 @@ let notify: (scope?: ChangeScope) => void;
 beforeEach(async () => {
   vi.useFakeTimers();
   kernel = new FakeKernel();
+  inputs = testInputs();
   const watch = (onChange: () => void) => {
     notify = onChange;
     return { stop: vi.fn() };
@@ -99,4 +106,70 @@ test('a stopped reconciliation loop writes nothing to the kernel', async () => {
   notify();
   await vi.advanceTimersByTimeAsync(60_000);
   expect(kernel.writes).toEqual([]);
+});
+
+describe.each(['nft', 'iptables-save'])('while a round waits for %s', (slowProgram) => {
+  const first = '10.0.128.0/17';
+  const second = '10.0.64.0/24';
+  let endWait: () => void;
+  const routeWrites = () => kernel.writes.filter((write) => /^route \w+ \d/.test(write));
+  const routed = () => [...kernel.rows.route.keys()];
+
+  /** Gives these prefixes to birch, and lets half a second pass. */
+  async function change(prefixes: readonly string[], more?: Partial<KernelInputs>): Promise<void> {
+    const pieces = () => prefixes.map((prefix) => ({ prefix, owner: 'birch' }) as Ownership);
+    inputs = testInputs({ view: { pools: ['a'], pieces }, ...more });
+    loop.update();
+    await vi.advanceTimersByTimeAsync(500);
+  }
+
+  async function finishRounds(): Promise<void> {
+    endWait();
+    await vi.advanceTimersByTimeAsync(1_000);
+  }
+
+  beforeEach(async () => {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    endWait = resolve;
+    const run = kernel.run.bind(kernel);
+    kernel.run = async (program, ...rest) => {
+      if (program === slowProgram) await promise;
+      return run(program, ...rest);
+    };
+    notify('firewall');
+    await vi.advanceTimersByTimeAsync(200);
+  });
+  afterEach(() => endWait());
+
+  test('a new range gets its route, which that round does not remove', async () => {
+    await change([first, second]);
+    expect(routed()).toEqual([first, second]);
+    await finishRounds();
+    expect(routeWrites()).toEqual([expect.stringContaining(`route add ${second}`)]);
+  });
+
+  test('a route stays until a round has written the blackholes', async () => {
+    await change([second]);
+    expect(routed()).toEqual([first, second]);
+    await finishRounds();
+    expect(routed()).toEqual([second]);
+  });
+
+  test('a route gives way to a wider one', async () => {
+    await change([first, second]);
+    await change([first, '10.0.64.0/23']);
+    expect(routed()).toEqual([first, '10.0.64.0/23']);
+  });
+
+  test.each<[string, Partial<KernelInputs>]>([
+    ['a new pool', { pools: testPools('a=10.0.0.0/16', 'b=10.1.0.0/16') }],
+    ['an isolated pool', { pools: testPools('a=10.0.0.0/16,isolated=true') }],
+    ['a new host', { members: new Map([['birch', { nodeAddresses: ['192.0.2.9'], dial: [] }]]) }],
+  ])('a route waits for the filters of %s', async (_title, more) => {
+    await change([first, second], more);
+    expect(kernel.writes).toEqual([]);
+    await finishRounds();
+    expect(kernel.writes[0]).toMatch(/^nft /);
+    expect(routed()).toContain(second);
+  });
 });

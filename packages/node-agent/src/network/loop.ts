@@ -1,7 +1,9 @@
 /**
  * The one loop that keeps the kernel equal to the desired state. Rounds never overlap, and any number of requests during a round
- * cause one more. Reading the kernel starts programs, so a round reads only the parts that may differ.
+ * cause one more. Reading the kernel starts programs, so a round reads only the parts that may differ. A new route
+ * does not wait for a slow round: see `EarlyRoutes`.
  */
+import { EarlyRoutes, type RoundGoal } from './earlyRoutes.ts';
 import type { KernelAccess } from './kernel/access.ts';
 import type { ChangeScope } from './kernel/kernelEvents.ts';
 import {
@@ -16,7 +18,7 @@ import type { KernelState } from './state.ts';
 interface LoopOptions {
   readonly kernel: KernelAccess;
   /** Returns the state that the kernel should have. The loop calls it at the start of each round. */
-  desired(): Promise<KernelState>;
+  desired(): Promise<RoundGoal>;
   /** Subscribes to kernel events: `onChange` is called whenever the kernel may have changed. */
   watch(onChange: (scope?: ChangeScope) => void): { stop(): void };
   /** Called within a round, after each part that it has compared and tried to repair. */
@@ -42,6 +44,7 @@ const retryDelayIncrementMs = 250;
 export class KernelLoop {
   readonly #options: LoopOptions;
   readonly #watcher: { stop(): void };
+  readonly #earlyRoutes: EarlyRoutes;
   /** For each part of the kernel state: when it last matched the desired state, and with which inputs. */
   readonly #verified = new Map<
     KernelPartName,
@@ -60,6 +63,7 @@ export class KernelLoop {
 
   constructor(options: LoopOptions) {
     this.#options = options;
+    this.#earlyRoutes = new EarlyRoutes(options.kernel, options.onError);
     this.#watcher = options.watch((scope) => this.#onEvent(scope));
     this.#start();
   }
@@ -67,6 +71,12 @@ export class KernelLoop {
   /** Schedules a round of comparison and repair. Call it when an input of the desired state has changed. */
   update(): void {
     this.#schedule(updateDelayMs);
+    this.#earlyRoutes.request();
+  }
+
+  /** Resolves when the round that runs now has ended, or at once if none runs. */
+  async roundEnded(): Promise<void> {
+    await this.#running;
   }
 
   /** Resolves when a round that began after this call has ended, or the loop has stopped. */
@@ -82,7 +92,7 @@ export class KernelLoop {
     this.#watcher.stop();
     clearTimeout(this.#timer);
     clearTimeout(this.#eventTimer);
-    await this.#running;
+    await Promise.all([this.#running, this.#earlyRoutes.stop()]);
     for (const done of this.#waiters.splice(0)) done();
   }
 
@@ -125,13 +135,12 @@ export class KernelLoop {
 
   async #round(): Promise<void> {
     const { kernel, desired, onPart, onRound } = this.#options;
-    const state = await desired();
-    const outcome = await applyState(
-      state,
-      kernel,
-      (part) => this.#claimIfDue(part, state),
+    const goal = await desired();
+    const { state } = goal;
+    const outcome = await applyState(state, kernel, (part) => this.#claimIfDue(part, state), {
+      ...this.#earlyRoutes.hooksFor(goal),
       onPart,
-    );
+    });
     const failedParts = Object.keys(outcome.failures) as KernelPartName[];
     for (const name of failedParts) this.#verified.delete(name);
     // A closed tunnel differs from the desired state in parts that have not failed.

@@ -41,9 +41,10 @@ export function openNetwork(host: WatchedHost): Feature {
     writesRoutes,
     firewallWritten: routes.firewallWritten,
     probeRoutes: routesToPeers ? createProbeRoutes(routes, routes.tunnel) : undefined,
-    prepareBlock(pool) {
-      const isIsolated = host.pools.some(({ name, isolated }) => name === pool && isolated);
-      return exportsBlocks || isIsolated ? routes.settled() : undefined;
+    prepareBlock(name) {
+      const pool = host.pools.find((each) => each.name === name);
+      if (exportsBlocks || pool?.isolated) return routes.settled();
+      return pool && routes.poolWritten(pool.prefix);
     },
   };
   return new ManagedNetwork(host, routes);

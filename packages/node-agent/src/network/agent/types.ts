@@ -18,6 +18,8 @@ export interface Routes {
   settled(): Promise<void>;
   /** Resolves when the agent has first tried to write its firewall rules. That round may last much longer. */
   readonly firewallWritten: Promise<void>;
+  /** Resolves when the agent has tried to write the rules and routes of a pool that was added or grown since its first round. */
+  poolWritten(prefix: string): Promise<void>;
   /** Replaces the routes of the hold-down probe. Resolves like `settled`. */
   setTemporary(routes: readonly Route[]): Promise<void>;
   /** True if the agent turns IP forwarding on by itself, so that the user need not. */
