@@ -136,6 +136,27 @@ describeCaller(
       await expectNoAllocations(setting);
     });
 
+    it('let a container on a bridge reach its own published port', async () => {
+      const { host } = stage().setting;
+      const ports = [
+        { container_port: 80, host_ip: '', host_port: 8080, protocol: 'tcp', range: 1 },
+      ];
+      const { network, ...more } = setupRequest('own', { interface_name: 'eth0' }, ports);
+      const bridge = { network_interface: 'pods0', options: { type: 'bridge', pools: 'default' } };
+      const said = { ...more, network: { ...(network as object), ...bridge } };
+      // With br_netfilter, which Docker loads, the packets must return through the same port of the bridge.
+      await host.must('sh', [
+        '-c',
+        'sysctl -qew net.bridge.bridge-nf-call-iptables=1 && ip netns add own',
+      ]);
+      expect((await call(['setup', '/run/netns/own'], said)).code).toBe(0);
+      const fetch = `busybox httpd -f -h /etc & trap "kill $!" EXIT
+        timeout 30 sh -c 'until busybox wget -Y off -qO /dev/null http://10.244.0.1:8080/passwd; do sleep 0.1; done'`;
+      await host.must('ip', ['netns', 'exec', 'own', 'sh', '-c', fetch]);
+      expect((await call(['teardown', '/run/netns/own'], said)).code).toBe(0);
+      await host.must('ip', ['link', 'delete', 'pods0']);
+    });
+
     it('are refused for rootless Podman', async () => {
       const env = { _CONTAINERS_USERNS_CONFIGURED: 'done' };
       const { answer } = await call(['create'], networkDefinition, env);

@@ -61,7 +61,8 @@ export function mainPlugin(network: Network): Result<PluginConfig> {
   if (interfaceName === '') return refuse('options', missingInterfaceAdvice[type] ?? '');
   if (type === 'macvlan')
     return ok({ ...common, master: interfaceName, mode: options['mode'] ?? 'bridge', ipam });
-  return ok({ ...common, bridge: interfaceName, isGateway: true, ipam });
+  // Without hairpin mode, a container cannot reach its own published port.
+  return ok({ ...common, bridge: interfaceName, isGateway: true, hairpinMode: true, ipam });
 }
 
 /** Converts the options `pools`, `fallback` and `exclude` to keys of `ipam`. The fallbacks apply to the first pool. */
