@@ -1,13 +1,14 @@
 // An agent in the sandbox of its unit keeps the whole desired state in a real kernel, with both backends of iptables.
 
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
 import { patienceMs } from '../support/patience.ts';
 import { formCluster, startReady } from '../support/processCluster.ts';
 import { requires } from '../support/requires.ts';
 import { createSubnets, type Subnets, shellIn } from '../support/subnets.ts';
 import { createHome, createNode, hedgerow } from '../support/testNode.ts';
+import { until } from '../support/until.ts';
 import { leftovers, type Member, startPod, statusOf, untilReached } from './routedCluster.ts';
 import { sandboxPrograms, unitSandbox } from './shippedSandbox.ts';
 
@@ -19,6 +20,10 @@ const pools = [
   'more=10.250.0.0/16',
   'six=fd00:244::/112,block=122,exclude=fd00:244::ff00/120',
 ];
+const realNodeSource = new URL(
+  '../../packages/node-agent/src/cli/commands/up/realNode.ts',
+  import.meta.url,
+);
 /** Shorter than the periodic reading of the tunnel and the rules, so only a kernel event can cause their repair. */
 const patience = { timeout: patienceMs, interval: 250 };
 
@@ -28,16 +33,35 @@ describe.skipIf(requires({ root: true, netns: true, binaries })).each(['nft', 'l
     const cleanup = createCleanup();
     let subnets: Subnets;
     let a: Member;
+    let founder: Member;
+    let home: string;
     let path: string;
     let device: string;
     const sh = (script: string) => shellIn(a.host, `export ${path} device=${device}; ${script}`);
-    const run = (command: string) =>
-      sh(
-        `${hedgerow} ${command} --state ${a.node.place.stateDir} --run ${a.node.place.runDir} || :`,
-      );
+    const run = (command: string, { node }: Member = a) =>
+      sh(`${hedgerow} ${command} --state ${node.place.stateDir} --run ${node.place.runDir} || :`);
+
+    /** Removes a pool. Until the packet filter goes, `ip` refuses to change its prefix, so that the agent cannot clean it. */
+    async function removePoolUncleaned(name: string, prefix: string): Promise<void> {
+      const ip = (await shellIn(a.host, 'command -v ip')).trim();
+      const wrapper = `#!/bin/sh
+        case "$*" in *-batch*) ;; *) exec ${ip} "$@" ;; esac
+        lines=$(cat)
+        case "$lines" in *blackhole*${prefix}*) nft list tables | grep -q _dns && exit 1 ;; esac
+        echo "$lines" | ${ip} "$@"`;
+      writeFileSync(`${home}/bin/ip`, wrapper, { mode: 0o755 });
+      onTestFinished(() => rmSync(`${home}/bin/ip`));
+      await run(`pool disable ${name}`, founder);
+      expect(await run(`pool rm ${name} --yes 2>&1`, founder)).toContain('Removed');
+      await until("the pool's rules are gone", async () => {
+        const rules = await sh('nft list ruleset; iptables-save; ip6tables-save');
+        return !rules.includes(prefix);
+      });
+      expect(await leftovers(a)).toContain(prefix);
+    }
 
     beforeAll(async () => {
-      const home = createHome(cleanup);
+      home = createHome(cleanup);
       mkdirSync(`${home}/bin`);
       for (const name of ['iptables', 'ip6tables'])
         for (const suffix of ['', '-save', '-restore'])
@@ -62,6 +86,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries })).each(['nft', 'l
       const words = pools.map((pool) => `${pool},rest=1s`);
       const { started } = await formCluster(hosts, words, (each) => startReady(each, ...options));
       a = { ...hosts[1], agent: started[1] };
+      founder = { ...hosts[0], agent: started[0] };
       device = (await statusOf(a)).tunnel?.device ?? '';
     });
     afterAll(() => cleanup.run());
@@ -113,10 +138,26 @@ describe.skipIf(requires({ root: true, netns: true, binaries })).each(['nft', 'l
       expect(await run('doctor --json')).toMatch(/iptables -t nat -A hedgerow\w+-nat .*MASQUERADE/);
     });
 
-    test("leave removes all of the agent's kernel state, and keeps the user's rules", async () => {
+    /** Stops the agent, and runs the step of `down` that cleans the kernel. */
+    async function down(): Promise<void> {
+      const { network } = await statusOf(a);
+      await a.agent.stop();
+      // The sources read only what their own version has published, and that lacks the suffix of a build.
+      await sh(`sed -i 's/+dev[^ ]*//' ${a.node.place.runDir}/kernel.json`);
+      await sh(`${process.execPath} --input-type=module --eval "
+        const { realNode } = await import('${realNodeSource}');
+        const config = { run: '${a.node.place.runDir}' };
+        await realNode({ config }, '0s').removeRouting('${network}');"`);
+    }
+
+    // Neither command depends on the backend, and a host can end only once.
+    const ending = backend === 'nft' ? 'leave' : 'down';
+
+    test(`${ending} removes all of the agent's kernel state, also that of a removed pool, and keeps the user's rules`, async () => {
       a.agent = a.node.start(...options);
       await a.agent.untilReady();
-      await run('leave --yes');
+      await removePoolUncleaned('six', 'fd00:244:');
+      await (ending === 'leave' ? run('leave --yes') : down());
       await expect
         .poll(() => sh('iptables-save; ip6tables-save'), patience)
         .not.toContain('hedgerow');
