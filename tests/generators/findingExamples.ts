@@ -111,6 +111,7 @@ export const findingExamples: Examples<FindingArguments> = {
     'other-run-directory': [{ path, runDir: '/run/other', agentRunDir: '/run/hedgerow' }],
     'unknown-pools': [{ path, pools: ['lan'], known: [pool] }],
     refused: [{ path, detail }],
+    'large-mtu': [{ path, mtu: 1500, tunnelMtu: 1450 }],
   },
   'packet-path': {
     attach: [{ network, detail, remedy }],

@@ -44,6 +44,10 @@ it.skipIf(requires(needs))(
     const [first, second] = await Promise.all([startContainer(alder), startContainer(birch)]);
     expect(first).toBe('10.22.0.2/24');
     expect(second).toMatch(/^10\.22\.[1-9]\d*\.2\/24$/);
+    // Although the file has `ipMasq`, the ping must arrive from the container's own address.
+    await alder.type(
+      `ip netns exec web iptables -A INPUT ! -s ${second.replace('/24', '')} -j DROP`,
+    );
     await until('the ping is answered', () => birch.type(page.after('reaches the first:')));
     await alder.type(`ip netns exec web ping -c 1 ${second.replace('/24', '')}`);
     const range = await birch.type(page.after('while the host has none:'));
@@ -67,6 +71,7 @@ it.skipIf(requires(needs))(
     );
     const doctor = await until('doctor accepts the network', () => birch.type('hedgerow doctor'));
     expect(doctor.stdout).toContain('no pool overlaps another network');
+    expect(doctor.stdout.replace(/\s+/g, ' ')).toContain('write "mtu": 1450');
 
     // The warning about a foreign bridge shows that the agent has inspected the host since cni0 appeared.
     await birch.type('ip link add old0 up type bridge && ip address add 10.22.1.1/24 dev old0');
@@ -130,8 +135,11 @@ async function startContainer({ host, type }: ShellHost): Promise<string> {
   await type(
     'mkdir -p /opt/cni/bin && cp -n /usr/lib/cni/bridge dist/bin/hedgerow-ipam /opt/cni/bin',
   );
-  // Most files of host-local masquerade.
-  await host.write(file, JSON.stringify({ ...JSON.parse(page.file(file)), ipMasq: true }));
+  // Most files of host-local masquerade, and set no MTU.
+  await host.write(
+    file,
+    JSON.stringify({ ...JSON.parse(page.file(file)), ipMasq: true, mtu: undefined }),
+  );
   await until('the host knows the pool', () => type('hedgerow pool ls | grep mynet'));
   await type(call('ADD', hostLocal));
   await expect(type(call('ADD', 'hedgerow-ipam'))).rejects.toThrow(

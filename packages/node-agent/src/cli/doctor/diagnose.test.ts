@@ -829,3 +829,16 @@ test('the advice for a small pool explains itself without the term "pinned"', ()
     /too small to set addresses aside for each host/,
   );
 });
+
+test.each<[string, object, Partial<Facts>, number]>([
+  ['a bridge without an MTU', { type: 'bridge' }, {}, 1],
+  ['ptp with a larger MTU', { type: 'ptp', mtu: 1451 }, {}, 1],
+  ["a bridge with the tunnel's MTU", { type: 'bridge', mtu: 1450 }, {}, 0],
+  ['macvlan', { type: 'macvlan' }, {}, 0],
+  ['a pool without routes', { type: 'bridge' }, { pools: [{ ...pool, routes: 'none' }] }, 0],
+  ['a host without a tunnel', { type: 'bridge' }, { tunnelMtu: undefined }, 0],
+])("the warnings of an MTU above the tunnel's, for %s", (_title, plugin, more, count) => {
+  const cni = { ...well.cni, networks: [{ ...network, plugin: { type: '', ...plugin } }] };
+  const { findings } = diagnose({ ...well, tunnelMtu: 1450, cni, ...more });
+  expect(findings.filter(({ cause }) => cause === 'large-mtu')).toHaveLength(count);
+});

@@ -23,6 +23,7 @@ import { checkPackets } from '../../network/doctor/packets/check.ts';
 import { checkTunnel } from '../../network/doctor/tunnel.ts';
 import { checkNetworks, checkPlugin } from '../../runtimes/doctor/cniChecks.ts';
 import { checkDriverlessNetworks } from '../../runtimes/doctor/driverlessNetworks.ts';
+import { checkNetworkMtus } from '../../runtimes/doctor/mtu.ts';
 import { checkKernelModules, checkRuntimes } from '../../runtimes/doctor/runtimes.ts';
 import { checkServices } from '../../runtimes/doctor/services.ts';
 import { withFlagNames } from '../flagNames.ts';
@@ -66,7 +67,7 @@ export const allChecks: Readonly<Record<string, Check>> = {
   isolation: checkIsolation,
   bridges: checkBridges,
   plugin: checkPlugin,
-  networks: checkNetworks,
+  networks: (facts) => [...checkNetworks(facts), ...checkNetworkMtus(facts)],
   runtimes: checkRuntimes,
   packets: checkPackets,
   names: checkNames,

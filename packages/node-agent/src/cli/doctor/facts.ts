@@ -59,6 +59,8 @@ export interface Facts {
   /** The connected members that accept no new connection. `up` omits this. */
   readonly closedPorts?: readonly ClosedPort[];
   readonly cni: CniFacts;
+  /** The MTU of the agent's tunnel device, if there is one. */
+  readonly tunnelMtu?: number | undefined;
   /** The installed container runtimes. Undefined unless `up` has set up this host. */
   readonly runtimes?: readonly RuntimeFacts[] | undefined;
   /** The services that containers need. Undefined unless `up` has set up this host. */

@@ -29,6 +29,7 @@ import { forwardingSysctls, readSysctl } from '../../network/forwarding.ts';
 import { publishedState, realKernel, routeModeOf, scriptFile } from '../../network/index.ts';
 import { gatherDriverlessNetworks } from '../../runtimes/doctor/driverlessNetworks.ts';
 import { type CniDirectories, gatherCni } from '../../runtimes/doctor/gatherCni.ts';
+import { gatherTunnelMtu } from '../../runtimes/doctor/mtu.ts';
 import { gatherRuntimes } from '../../runtimes/doctor/runtimes.ts';
 import { gatherServices } from '../../runtimes/doctor/services.ts';
 import { version } from '../../support/version.ts';
@@ -64,6 +65,7 @@ export async function gatherFacts(
     modules: neededModules(modules, { ...config, routes: (node.agent.status ?? config).routes }),
     lookup: await lookUpOnHost(config.run),
     transitDrops: await gatherTransitDrops(realKernel, publishedState(config.run)?.state),
+    tunnelMtu: await gatherTunnelMtu(node.agent),
     pluginAdvice: installAdvice(host, ['cni-plugins']),
   };
   return {

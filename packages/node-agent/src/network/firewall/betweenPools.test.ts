@@ -32,6 +32,19 @@ test('pools that are not isolated get no firewall rules between them', () => {
   expect(rulesOf({ pools: testPools('a=10.0.0.0/16', 'b=10.1.0.0/16') })).toEqual([]);
 });
 
+test.each([
+  [{ routes: 'host-gw', forwarding: 'on' }, true],
+  [{ routes: 'vxlan' }, true],
+  [{ routes: 'host-gw' }, false],
+] as const)(
+  'with %j, traffic between the ranges of a pool keeps its source: %s',
+  (options, keeps) => {
+    const rules = rulesOf({ pools: testPools('a=10.0.0.0/16,block=24,subnet=block'), options });
+    const rule = 'ip saddr { 10.0.0.0/16 } ip daddr { 10.0.0.0/16 } snat ip to ip saddr';
+    expect(rules).toEqual(keeps ? ['ct status dnat accept', rule] : []);
+  },
+);
+
 test('an agent that writes only routes removes the rules of a pool that is no longer isolated', () => {
   const inputs = testInputs({ options: { routes: 'host-gw' }, hasUsedIsolation: true });
   expect(desiredState(inputs).betweenPools?.chains).toEqual([]);

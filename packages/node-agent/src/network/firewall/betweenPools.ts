@@ -6,7 +6,7 @@
  */
 
 import { overlaps, prefixOf } from '@hedgerow/core/address';
-import type { Pool } from '@hedgerow/core/internal/pool';
+import { hasHostRanges, type Pool } from '@hedgerow/core/internal/pool';
 import { bridgeName, userBridges } from '../../containers/networks/bridges.ts';
 import { tunnelDeviceName } from '../../containers/networks/localNetwork.ts';
 import { familyOf } from '../../support/addresses.ts';
@@ -29,7 +29,7 @@ export function noRulesBetweenPools(network: string): NftTable {
  */
 export function withRulesBetweenPools(state: KernelState, inputs: KernelInputs): KernelState {
   const { name } = noRulesBetweenPools(inputs.network);
-  const { filters, nat } = rulesBetweenPools(inputs, state.forwarded.length > 0);
+  const { filters, nat } = rulesBetweenPools(inputs, state);
   if (state.firewall) return { ...state, separation: filters, betweenPools: { name, chains: nat } };
   const betweenPools = tableFromSections(name, [filters, { hooks: {}, chains: nat }]);
   const tableMayExist = state.tunnel ?? inputs.hasUsedIsolation;
@@ -37,10 +37,10 @@ export function withRulesBetweenPools(state: KernelState, inputs: KernelInputs):
   return { ...state, separation: noRules, betweenPools };
 }
 
-/** A host without isolated pools and without Docker networks of the user normally needs no rules. */
+/** A host without isolated pools, ranges and Docker networks of the user normally needs no rules. */
 function rulesBetweenPools(
   inputs: KernelInputs,
-  managesForwarding: boolean,
+  state: KernelState,
 ): { readonly filters: RuleSection; readonly nat: readonly NftChain[] } {
   const { network, pools, networks, probeRoutes } = inputs;
   const tunnel = tunnelDeviceName(network);
@@ -54,19 +54,26 @@ function rulesBetweenPools(
       restrictedRules,
     ];
     const filters = joinSections(...sections, markHostPackets(tunnel, routedPrefixes));
-    return { filters, nat: [preserveSourceChain(routedPrefixes, routedPrefixes)] };
+    return { filters, nat: [preserveSourceChain(trafficMatches(routedPrefixes, routedPrefixes))] };
   }
+  const managesForwarding = state.forwarded.length > 0;
   const bridges = managesForwarding ? userBridges(networks) : [];
   const bridgedPools = routedPrefixes.filter((pool) =>
     bridges.some(({ prefix }) => overlaps(prefixOf(pool), prefix)),
   );
+  // `ipMasq` exempts only the host's own range. An agent that needs nft for nothing else writes no rule against that.
+  const rangePools = managesForwarding || state.tunnel ? routed.filter(hasHostRanges) : [];
+  const preserved = [
+    ...trafficMatches(bridgedPools, routedPrefixes),
+    ...rangePools.flatMap(({ prefix }) => trafficMatches([prefix], [prefix])),
+  ];
   // A forgotten member may still isolate a pool that has been opened since. The hold-down probe must pass there too.
   const probeMarkRules = probeRoutes.some((route) => route.tunnel)
     ? markHostPackets(tunnel, routedPrefixes)
     : noRules;
   return {
     filters: joinSections(restrictedRules, probeMarkRules),
-    nat: bridgedPools.length > 0 ? [preserveSourceChain(bridgedPools, routedPrefixes)] : [],
+    nat: preserved.length > 0 ? [preserveSourceChain(preserved)] : [],
   };
 }
 
@@ -174,11 +181,11 @@ function forgedSourceRules(pools: readonly string[], open: OpenPools): RuleSecti
 }
 
 /**
- * Maps connections to their own source address, ahead of the masquerading of Docker and Podman. That would give them
- * the tunnel's address, which may be in another pool.
+ * Maps connections to their own source address, ahead of the masquerading of Docker, Podman and `ipMasq`. That would give
+ * them the tunnel's address, which may be in another pool.
  */
-function preserveSourceChain(from: readonly string[], to: readonly string[]): NftChain {
-  const mappings = trafficMatches(from, to).map((match) => {
+function preserveSourceChain(matches: readonly string[]): NftChain {
+  const mappings = matches.map((match) => {
     const [ip] = match.split(' ');
     return `${match} snat ${ip} to ${ip} saddr`;
   });

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { preserveSourceTable } from './preserveSources.ts';
 
-const routed = (prefix: string) => ({ prefix });
+const routed = (prefix: string) => ({ prefix, subnet: 'pool', blockLength: 26 }) as const;
 const network = `sha256:${'0123456789abcdef'.repeat(4)}`;
-const lan = { prefix: '192.0.2.0/24', routes: 'none' } as const;
+const lan = { ...routed('192.0.2.0/24'), routes: 'none' } as const;
 const chainsOf = (pools: Parameters<typeof preserveSourceTable>[1]) =>
   preserveSourceTable(network, pools, 'on').chains;
 const sourceRules = (pools: Parameters<typeof chainsOf>[0]) =>
@@ -25,6 +25,11 @@ test('traffic between routed pools of one family is exempt from masquerading', (
 test('traffic inside a grown pool is exempt from masquerading', () => {
   const grown = { ...routed('10.244.0.0/15'), grownFrom: ['10.244.0.0/16'] };
   expect(sourceRules([grown])).toContain('ip saddr 10.244.0.0/15 ip daddr { 10.244.0.0/15 }');
+});
+
+test("traffic between the hosts' ranges is exempt from masquerading", () => {
+  const ranged = { ...routed('10.22.0.0/16'), subnet: 'block' } as const;
+  expect(sourceRules([ranged])).toContain('ip saddr 10.22.0.0/16 ip daddr { 10.22.0.0/16 }');
 });
 
 test('there are no masquerading exemptions if no family has two routed pools', () => {

@@ -1,15 +1,15 @@
 /**
- * Keeps the source address of traffic between pools. The standard plugins' `ipMasq` exempts only a container's own pool, and
+ * Keeps the source address of traffic between pools. The standard plugins' `ipMasq` exempts only a container's own subnet, and
  * masquerades the rest.
  *
  * The kernel applies the first source NAT that matches a connection. So a chain ahead of the plugins' rules maps such
  * connections to their own source address. The table stays while the agent is down, as its routes do.
  */
 
-import type { Pool } from '@hedgerow/core/internal/pool';
+import { hasHostRanges, type Pool } from '@hedgerow/core/internal/pool';
 import type { NftTable } from '../kernel/nftables.ts';
 
-type RoutedPool = Pick<Pool, 'prefix' | 'routes' | 'grownFrom'>;
+type RoutedPool = Pick<Pool, 'prefix' | 'routes' | 'grownFrom' | 'subnet' | 'blockLength'>;
 
 /** kube-proxy (0x4000) and portmap (0x2000) set these bits on connections that must be masqueraded for replies to return. */
 const masqueradeMarks = '0x6000';
@@ -35,15 +35,15 @@ export function preserveSourceTable(
  */
 function preserveSourceRules(pools: readonly RoutedPool[]): readonly string[] {
   const prefixes = pools.filter(({ routes }) => routes !== 'none').map(({ prefix }) => prefix);
-  // A grown pool needs a rule too, because the masquerading of its older containers exempts only its earlier prefix.
-  const grownPools = pools
-    .filter(({ grownFrom }) => grownFrom !== undefined)
+  // A pool needs a rule for itself if a container's subnet is only a part of it: a host's range, or an earlier prefix.
+  const dividedPools = pools
+    .filter((pool) => hasHostRanges(pool) || pool.grownFrom !== undefined)
     .map(({ prefix }) => prefix);
   const familyOf = (prefix: string): string => (prefix.includes(':') ? 'ip6' : 'ip');
   return prefixes.flatMap((prefix) => {
     const ip = familyOf(prefix);
     const others = prefixes.filter(
-      (other) => (other !== prefix || grownPools.includes(prefix)) && familyOf(other) === ip,
+      (other) => (other !== prefix || dividedPools.includes(prefix)) && familyOf(other) === ip,
     );
     if (others.length === 0) return [];
     const betweenPoolsMatch = `${ip} saddr ${prefix} ${ip} daddr { ${others.join(', ')} }`;

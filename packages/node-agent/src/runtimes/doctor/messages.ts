@@ -28,6 +28,11 @@ export interface RuntimeFindingArguments {
       readonly known: readonly string[];
     };
     refused: FilePathArgs & Detail;
+    'large-mtu': FilePathArgs & {
+      readonly mtu: number;
+      readonly tunnelMtu: number;
+      readonly isFromUp?: boolean;
+    };
   };
   runtime: {
     'network-removed': WithName;
@@ -110,6 +115,13 @@ export const runtimeFindings: Catalogue<RuntimeFindingArguments, Wording> = {
         remedy: `use one of: ${known.join(', ')}`,
       }),
       refused: ({ path, detail }) => ({ message: `${path}: ${detail}` }),
+      'large-mtu': ({ path, mtu, tunnelMtu, isFromUp }) => ({
+        message: `${path} gives containers an MTU of ${mtu}, but the tunnel has ${tunnelMtu}, so a larger datagram to another host can be lost`,
+        remedy: isFromUp
+          ? 'repeat "hedgerow up". If you have edited the file, correct its "mtu" instead'
+          : `write "mtu": ${tunnelMtu} beside its "ipam". Running containers get it when they restart`,
+        severity: 'warning',
+      }),
     },
   },
   runtime: {

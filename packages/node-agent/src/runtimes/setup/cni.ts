@@ -8,7 +8,7 @@ import type { PoolReport } from '../../contract/pools.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { type CniFiles, confDir, nomadConfDir, ownConflistName } from './cniFiles.ts';
 import { type NewNetwork, nameTakenText, networkName, type Runtime } from './runtime.ts';
-import { binDir, commonCniVersion, findPlugin, standardPlugins } from './standardPlugins.ts';
+import { binDir, commonCniVersion, findPlugin, linkedPlugins } from './standardPlugins.ts';
 
 /**
  * The CNI versions that `up` may put in its network file, in order of preference. The standard plugins have supported
@@ -71,7 +71,7 @@ export async function cniRuntime(
     obstacle: existing?.usesHedgerow === false ? nameTakenText : versionProblem,
     async create(target, wanted) {
       if (!version.ok) return version;
-      const links = standardPlugins.map((plugin) =>
+      const links = linkedPlugins.map((plugin) =>
         symlinkIfMissing(target, join(binDir, plugin), findPlugin(target, plugin)),
       );
       const network = existing

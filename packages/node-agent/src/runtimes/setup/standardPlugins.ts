@@ -8,7 +8,10 @@ import { installAdvice } from '../../cli/system/packages.ts';
 export const binDir = '/opt/cni/bin';
 
 /** The plugins that the networks of `up` call. */
-export const standardPlugins: readonly string[] = ['loopback', 'ptp', 'portmap'];
+const standardPlugins: readonly string[] = ['loopback', 'ptp', 'portmap'];
+
+/** The plugins that `up` links into `binDir` if the host has them. `bridge` serves the user's own networks. */
+export const linkedPlugins: readonly string[] = [...standardPlugins, 'bridge'];
 
 /** The path of a plugin, wherever the distribution puts it. */
 export function findPlugin(host: Host, name: string): string | undefined {

@@ -116,7 +116,7 @@ it('down warns of networks that it cannot inspect, and keeps the plugins', async
   host.write('/etc/cni/net.d/a.conf', '{');
   must(await down(host));
   expect(host.err.join()).toMatch(/Docker network may remain.*plugins stay/);
-  expect(host.list('/opt/cni/bin')).toHaveLength(4);
+  expect(host.list('/opt/cni/bin')).toHaveLength(5);
 });
 
 it('down refuses before any change if the node could not finish leaving', async () => {

@@ -33,7 +33,9 @@ class State {
   files = new Map<string, FileContent>([
     ['/run/systemd/system', ''],
     ['/usr/lib/systemd/system/hedgerow.service', ''],
-    ...['loopback', 'ptp', 'portmap'].map((name) => [`/usr/lib/cni/${name}`, ''] as const),
+    ...['loopback', 'ptp', 'portmap', 'bridge'].map(
+      (name) => [`/usr/lib/cni/${name}`, ''] as const,
+    ),
   ]);
   programs = new Set(['ip', 'nft', 'iptables', 'dockerd', 'podman', 'containerd', 'nomad']);
   isDockerStopped = false;

@@ -203,6 +203,13 @@ describe('the networks that up creates', () => {
     expect(JSON.parse(host.read(conflist)).plugins[0].ipam.pools).toEqual(['default', 'six']);
     expect(host.read('/opt/cni/config/zz-hedgerow.conflist')).toBe(host.read(conflist));
     expect(host.contentAt('/opt/cni/bin/ptp')).toEqual({ link: '/usr/lib/cni/ptp' });
+    expect(host.contentAt('/opt/cni/bin/bridge')).toEqual({ link: '/usr/lib/cni/bridge' });
+  });
+
+  it('do not need the bridge plugin', async () => {
+    host.remove('/usr/lib/cni/bridge');
+    must(await up(host));
+    expect([conflist, '/opt/cni/bin/bridge'].map(host.exists)).toEqual([true, false]);
   });
 
   it.each<[string, string, () => unknown]>([
