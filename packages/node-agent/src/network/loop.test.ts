@@ -155,6 +155,14 @@ describe.each(['nft', 'iptables-save'])('while a round waits for %s', (slowProgr
     expect(routed()).toEqual([second]);
   });
 
+  test('only a new pool waits, until the kernel has its rules', async () => {
+    inputs = testInputs({ pools: testPools('a=10.0.0.0/16', 'b=10.1.0.0/16') });
+    await loop.poolWritten('10.0.0.0/16');
+    const rules = loop.poolWritten('10.1.0.0/16').then(() => kernel.rulesFrom('filter FORWARD'));
+    await finishRounds();
+    expect(await rules).toContain('-s 10.1.0.0/16 -j ACCEPT');
+  });
+
   test('a route gives way to a wider one', async () => {
     await change([first, second]);
     await change([first, '10.0.64.0/23']);

@@ -52,6 +52,8 @@ export class KernelLoop {
   >();
   /** The parts of the kernel state that events may have changed, and that no round has read since. */
   readonly #dirtyParts = new Set<KernelPartName>();
+  /** The prefixes of the pools in the last round. */
+  #writtenPools: readonly string[] | undefined;
   #waiters: (() => void)[] = [];
   #running: Promise<void> | undefined;
   #timer: NodeJS.Timeout | undefined;
@@ -74,9 +76,11 @@ export class KernelLoop {
     this.#earlyRoutes.request();
   }
 
-  /** Resolves when the round that runs now has ended, or at once if none runs. */
-  async roundEnded(): Promise<void> {
-    await this.#running;
+  /** Resolves when a round has tried to write the rules and routes of this pool. It does not wait for the first round. */
+  async poolWritten(prefix: string): Promise<void> {
+    const isMissing = (): boolean => this.#writtenPools?.includes(prefix) === false;
+    if (isMissing()) await this.#running;
+    if (isMissing()) await this.settled();
   }
 
   /** Resolves when a round that began after this call has ended, or the loop has stopped. */
@@ -141,6 +145,7 @@ export class KernelLoop {
       ...this.#earlyRoutes.hooksFor(goal),
       onPart,
     });
+    this.#writtenPools = state.pools;
     const failedParts = Object.keys(outcome.failures) as KernelPartName[];
     for (const name of failedParts) this.#verified.delete(name);
     // A closed tunnel differs from the desired state in parts that have not failed.
