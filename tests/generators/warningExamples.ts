@@ -116,6 +116,15 @@ export const warningExamples: Examples<OverlapArguments & WarningArguments> = {
         other: 'shop-db-1',
       },
     ],
+    refused: [
+      {
+        containers: ['wiki-app-1'],
+        name: 'db',
+        client: 'wiki-app-1',
+        other: 'shop-db-1',
+        link: 'wiki-db-1:db',
+      },
+    ],
   },
   'dns-copies': {
     volume: [copies],

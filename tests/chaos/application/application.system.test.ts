@@ -101,7 +101,7 @@ describe.skipIf(requires({ ...needs, binaries }))('Compose projects on two hosts
     site.failure.signal.throwIfAborted();
   });
 
-  it("run from unmodified Compose files and the guide's override file, without a warning", async () => {
+  it("run from unmodified Compose files and the guide's override file with a link, without a warning", async () => {
     await awaitAll(site, [
       deployStandardProject(alder, 'blog'),
       deployStandardProject(birch, 'tracker'),
@@ -210,11 +210,17 @@ describe.skipIf(requires({ ...needs, binaries }))('Compose projects on two hosts
     await served(shop.proxy, shop.plain, wiki.proxy, wiki.plain, ...stock);
   });
 
-  it("reach their own db by its plain name, although another project's is on a network of theirs", async () => {
-    await alder.sh(`cd blog; echo '{services: {job: {image: stack, command: httpd -f, networks: [default, hedgerow]}}}' |
-      docker compose -f compose.yaml -f docker-compose.override.yml -f - up -d --no-deps job`);
+  it("are refused a client whose db could be another project's, which with the advised links reaches its own from its start", async () => {
+    const job = `image: stack, command: [sh, -c, "ping -c 1 -W 1 db; exec httpd -f"], networks: [default, hedgerow]`;
+    const deploy = (settings: string): string => `cd blog; echo '{services: {job: {${settings}}}}' |
+      docker compose -f compose.yaml -f docker-compose.override.yml -f - up -d --no-deps job 2>&1`;
+    const { stdout: refusal } = await alder.try(deploy(job));
+    expect(refusal).toContain('in blog-job-1, "db" could lead to shop-db-1');
+    expect(await alder.sh('docker logs blog-job-1')).toBe('');
+    const links = /external_links: \[.*?\]/.exec(refusal)?.[0];
+    await alder.sh(deploy(`${job}, ${links}`));
     const own = await alder.sh('docker exec blog-db-1 hostname -i');
-    await expect.poll(() => plainDb(alder, 'blog-job-1')).toContain(`(${own})`);
+    await expect.poll(() => alder.sh('docker logs blog-job-1')).toContain(`PING db (${own})`);
     await compose(alder, 'blog', 'stop db');
     expect(await plainDb(alder, 'blog-job-1')).toContain('bad address');
     await compose(alder, 'blog', 'start db');
@@ -234,12 +240,13 @@ describe.skipIf(requires({ ...needs, binaries }))('Compose projects on two hosts
       await expect.poll(() => inNotes(birch, query)).toBe(hostname);
     };
     const start = guide.after('On both hosts, run this in `notes`:');
+    // As process 1, the server would ignore SIGTERM. Other projects on these hosts share an `app` and a `db`.
+    const settings = ['stop_signal: SIGKILL', 'external_links: [notes-app-1:app, notes-db-1:db]'];
     for (const server of site.servers) {
-      // As process 1, the server would ignore SIGTERM.
       await write(
         server,
         'compose.yaml',
-        guide.file('compose.yaml').replaceAll('restart:', 'stop_signal: SIGKILL\n    restart:'),
+        guide.file('compose.yaml').replaceAll('restart:', [...settings, 'restart:'].join('\n    ')),
       );
       await write(server, 'compose.override.yaml', overrideOf(server));
       await inNotes(server, start);

@@ -61,7 +61,14 @@ function resolveOnceConfig(project: Project): string {
 }
 
 function composeFile(project: Project): string {
-  const common = { image: 'stack', restart: 'always', volumes: ['.:/srv:ro'] };
+  // Both projects have these names on one network, so the driver refuses them without links.
+  const links = ['proxy', 'plain', 'app', 'db'].map((name) => `${project}-${name}-1:${name}`);
+  const common = {
+    image: 'stack',
+    restart: 'always',
+    volumes: ['.:/srv:ro'],
+    external_links: links,
+  };
   const proxy = (name: 'proxy' | 'plain'): object => ({
     ...common,
     command: `nginx -e stderr -c /srv/${name}.conf`,

@@ -37,6 +37,8 @@ function override(layout: StandardProject, project: string): string {
   const guide = parse(openPage('how-to/docker.md').file('wiki/compose.override.yaml'));
   const webOverride = {
     ...guide.services.app,
+    // Other projects on the host share a `db`.
+    external_links: [`${project}-db-1:db`],
     ...(layout === 'tracker' && { networks: ['hedgerow'] }),
   };
   return stringify({

@@ -114,6 +114,13 @@ export interface WarningArguments {
       readonly container: string;
       readonly other: string;
     };
+    refused: {
+      readonly containers: readonly string[];
+      readonly name: string;
+      readonly client: string;
+      readonly other: string;
+      readonly link: string;
+    };
   };
   'dns-copies': {
     volume: DuplicateServiceArgs;
@@ -618,6 +625,10 @@ export const warningsIn = (say: Terms): Catalogue<WarningArguments, Wording> => 
       ambiguous: ({ name, client, container, other }) => ({
         message: `in ${client}, "${name}" may lead to ${container} or to ${other}, which belongs to another project`,
         remedy: `Use full names in ${client}, or rename one of the two. "hedgerow names" lists the full names`,
+      }),
+      refused: ({ containers, name, client, other, link }) => ({
+        message: `the Docker driver will refuse ${containers.join(', ')} at the next deployment: in ${client}, "${name}" may lead to ${other}, which belongs to another project`,
+        remedy: `Before you create these containers again, rename "${name}" in one project, or add "external_links: [${link}]" to the service of ${client}. With Compose 5.7 or later, "use_service_name_alias: false" on the shared network also works`,
       }),
     },
   },

@@ -3,6 +3,7 @@ import type { RunPlace } from '@hedgerow/core/internal/claims';
 import { aliasesOf } from '@hedgerow/core/internal/claims';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
+import { serviceOf } from '../containers/composeLabels.ts';
 import {
   type DockerContainer,
   type DockerNamesFile,
@@ -13,7 +14,7 @@ import {
 } from '../containers/rundir/dockerNames.ts';
 import { nodeFiles } from '../containers/rundir/index.ts';
 import type { AddressReport } from '../contract/addresses.ts';
-import { type ContainerTraits, projectAndNamesOf, serviceOf } from './compose.ts';
+import { type ContainerTraits, projectAndNamesOf } from './compose.ts';
 import {
   type AddressesByName,
   displayNameToDnsName,
@@ -139,7 +140,7 @@ function namedAddresses(
           address,
           identity,
           ...traits,
-          ...projectAndNamesOf(labels, [...podDnsNames, ...aliases]),
+          ...projectAndNamesOf(labels, [...podDnsNames, ...aliases], aliases),
         },
       ];
     },

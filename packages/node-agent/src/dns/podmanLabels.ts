@@ -2,8 +2,9 @@
 import { existsSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { podmanLabelsPath } from '@hedgerow/core/internal/claims';
+import type { Labels } from '../containers/composeLabels.ts';
 import { listDirectory, textOrEmpty } from '../support/files.ts';
-import type { ContainerTraits, Labels } from './compose.ts';
+import type { ContainerTraits } from './compose.ts';
 import { isStateful } from './stateful.ts';
 
 /** After this long, a container whose labels have not arrived counts as having none. */

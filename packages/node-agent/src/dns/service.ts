@@ -13,6 +13,7 @@ import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import type { Host } from '../containers/host.ts';
 import { runLocation } from '../containers/locations.ts';
+import { readProjectsAtRisk } from '../containers/rundir/dockerClashes.ts';
 import {
   type DockerContainer,
   dockerNamesPath,
@@ -133,7 +134,12 @@ class DnsNameService implements Feature {
   }
 
   warnings(): readonly Condition[] {
-    return [...Object.values(this.#warnings).flat(), ...(this.#table?.warnings ?? [])];
+    const atRisk = readProjectsAtRisk(runLocation(this.#parts).root);
+    return [
+      ...atRisk.map((project) => warning('dns-conflict', 'refused', project)),
+      ...Object.values(this.#warnings).flat(),
+      ...(this.#table?.warnings ?? []),
+    ];
   }
 
   start(): void {

@@ -1,7 +1,7 @@
 /** Decides which containers keep data, so that their copies on several hosts are not interchangeable. It is pure. */
 
+import type { Labels } from '../containers/composeLabels.ts';
 import type { DockerContainer } from '../containers/rundir/dockerNames.ts';
-import type { Labels } from './compose.ts';
 
 /** A mount, as Docker and Podman report it. */
 export interface Mount {

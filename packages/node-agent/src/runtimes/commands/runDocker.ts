@@ -10,7 +10,7 @@ export async function runDriver(
 ): Promise<Result<undefined>> {
   const driver = await startDriver({
     ...options,
-    watchContainers: (context) => new NameWatcher(context),
+    watchContainers: (onChange) => new NameWatcher({ ...options, onChange }),
   });
   if (!driver.ok) return driver;
   const reason = await untilStopped();

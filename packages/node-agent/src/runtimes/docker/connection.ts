@@ -15,20 +15,37 @@ let pendingUnitStates: Promise<string> | undefined;
 
 /** Resolves to true if a connection to this socket would make systemd start Docker. */
 export async function wouldStartDocker(socket: string = defaultEngineSocket): Promise<boolean> {
-  if (!existsSync('/run/systemd/system') || !isDefaultEngine(socket)) return false;
-  pendingUnitStates ??= unitStates().finally(() => {
-    pendingUnitStates = undefined;
-  });
-  const [listener = '', daemon = ''] = (await pendingUnitStates).split('\n');
+  if (!isManagedBySystemd(socket)) return false;
+  const [listener = '', daemon = ''] = await sharedUnitStates();
   if (['inactive', 'failed'].includes(listener)) return false;
   if (['active', 'activating', 'reloading'].includes(daemon)) return false;
   // The process decides if systemd gave no answer, or if the user runs the daemon by hand.
   return daemon === 'deactivating' || !hasDaemonProcess();
 }
 
+/** Asks systemd whether Docker is starting. Docker answers its API only after it has restarted its containers. */
+export async function daemonState(socket: string): Promise<'starting' | 'running' | 'unknown'> {
+  if (!isManagedBySystemd(socket)) return 'unknown';
+  const [, daemon] = await sharedUnitStates();
+  if (daemon === 'activating') return 'starting';
+  return daemon === 'active' ? 'running' : 'unknown';
+}
+
 /** Resolves when no earlier request to Docker still waits for systemd's answer. */
 export async function waitForUnitStates(): Promise<void> {
   await pendingUnitStates;
+}
+
+function isManagedBySystemd(socket: string): boolean {
+  return existsSync('/run/systemd/system') && isDefaultEngine(socket);
+}
+
+/** Returns the states of Docker's socket and of its service. */
+async function sharedUnitStates(): Promise<readonly string[]> {
+  pendingUnitStates ??= unitStates().finally(() => {
+    pendingUnitStates = undefined;
+  });
+  return (await pendingUnitStates).split('\n');
 }
 
 async function unitStates(): Promise<string> {

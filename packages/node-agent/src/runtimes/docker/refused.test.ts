@@ -98,6 +98,13 @@ it.each([
   },
 );
 
+it('the driver starts a bystander of a name clash again, but not the container that caused it', async () => {
+  const error =
+    'remote: wiki-app-1 would make a plain name ambiguous: in wiki-app-1, "db" could lead to app-1';
+  const { started } = await attempt({ 'wiki-app-1': { error }, 'app-1': { error } });
+  expect(started).toEqual(['app-1']);
+});
+
 it('the driver logs which container waits for an address, once for each reason', async () => {
   const warn = vi.fn();
   const log = new StartLog({ ...silentLog, warn });

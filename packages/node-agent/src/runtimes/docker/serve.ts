@@ -37,7 +37,10 @@ function reply(status: number, body: object): Response {
 }
 
 async function read(request: IncomingMessage): Promise<Result<RequestBody>> {
-  const text = (await readBytes(request, maxBytes))?.toString();
+  const bytes = await readBytes(request, maxBytes).catch(() => 'disconnected' as const);
+  if (bytes === 'disconnected')
+    return refuse('no-content', 'The caller disconnected before the end of its request.');
+  const text = bytes?.toString();
   if (text === undefined)
     return refuse('too-long', `The request body must be at most ${maxBytes} bytes.`);
   if (text.trim() === '') return ok({});

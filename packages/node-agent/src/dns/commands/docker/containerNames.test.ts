@@ -79,6 +79,21 @@ it('adds SERVICE.PROJECT only for the containers of a service', patience, async 
     });
 });
 
+it(
+  'adds SERVICE.PROJECT for a service without its alias, but not for a committed copy of it',
+  patience,
+  async () => {
+    const list = await dockerWith({
+      quiet: { labels: db.labels, address: '10.0.0.1', aliases: ['quiet'] },
+      copy: { labels: db.labels, address: '10.0.0.2' },
+    });
+    await expect.poll(async () => (await list()).isComplete, patience).toBe(true);
+    const { names } = (await list()).file;
+    expect(names['m 10.0.0.1']).toContain('db.shop');
+    expect(names['m 10.0.0.2']).toEqual(['copy']);
+  },
+);
+
 it.each(['hangs', 'fails'] as const)(
   'the driver lists all containers while the inspection of one %s',
   patience,
