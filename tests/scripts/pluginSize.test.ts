@@ -12,5 +12,5 @@ test("the plugin's bundle stays within its size limit", async () => {
   const { bytes } = await bundleFor('quickjs', entry, join(createHome(cleanup), 'plugin.js'));
   await cleanup.run();
   expect(bytes).toBeGreaterThan(10_000);
-  expect(bytes).toBeLessThanOrEqual(125_000);
+  expect(bytes).toBeLessThanOrEqual(127_000);
 });

@@ -41,6 +41,7 @@ import { bridgeRange, fullBridgeError, prefixesOutsideBridgeBlock } from './brid
 import { withNetworkAdvice } from './fullNetworkAdvice.ts';
 import { locateVm } from './locateVm.ts';
 import { type OpenedRunDir, openReadyRunDir } from './openRunDir.ts';
+import { explainWithRange } from './outsideRange.ts';
 import { readPools } from './pools.ts';
 import { withRangePools } from './rangePools.ts';
 import { preferAlreadyAllocatedError, toAddError } from './refusal.ts';
@@ -244,7 +245,7 @@ function buildPoolRequests(
   if (!routerCheck.ok) return routerCheck;
   const outsideBridge = prefixesOutsideBridgeBlock({ port, config }, place, zonePools);
   if (!outsideBridge.ok) return outsideBridge;
-  const requests = requestsForPools(zonePools, { ...ipam, requested }, [
+  const requests = requestsForPools({ port, config }, zonePools, { ...ipam, requested }, [
     ...bridgeAddresses(config, zonePools, ipam),
     ...outsideBridge.value,
   ]);
@@ -260,6 +261,7 @@ function requestWithFallbacks(chain: readonly PoolRequest[]): PoolRequest {
 }
 
 function requestsForPools(
+  network: Pick<Request, 'port' | 'config'>,
   pools: readonly OpenPool[],
   ipam: IpamConfig,
   bridges: readonly Prefix[],
@@ -268,7 +270,12 @@ function requestsForPools(
     exclusionsForSubnets(prefix, ipam.subnets),
   );
   const excluded = [...ipam.excluded, ...gatewayExclusion(ipam), ...bridges, ...excludedPrefixes];
-  const requested = checkRequested(pools, ipam.requested, excluded);
+  const requested = checkRequested(
+    pools,
+    ipam.requested,
+    excluded,
+    explainWithRange(network, ipam),
+  );
   if (!requested.ok) {
     const code = requested.error.code === 'bad-request' ? 'config' : 'requestRefused';
     return cniError(code, 'cannot allocate a requested address', requested.error.message);

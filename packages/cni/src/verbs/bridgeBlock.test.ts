@@ -84,6 +84,24 @@ test('a second bridge is refused in an IPv6 range', () => {
   expect(add(node, 'c', narrow, { ...bridge, bridge: 'cni1' }).status).toBe(0);
 });
 
+test.each([
+  ['its bridge', ipam, bridge],
+  ['ipam.subnets', { ...ipam, subnets: [{ subnet: '10.9.0.8/29' }] }, { type: 'ptp' }],
+])('a fixed address outside the range that %s sets is refused with that range', (_, keys, main) => {
+  const refusal = (address: string) =>
+    add(
+      bridgedNode(),
+      'c',
+      { ...keys, exclude: ['10.9.0.12'] },
+      { ...main, runtimeConfig: { ips: [address] } },
+    ).answer;
+  expect(refusal('10.9.0.3')).toMatchObject({
+    code: 103,
+    details: expect.stringContaining('it is outside 10.9.0.8/29'),
+  });
+  expect(refusal('10.9.0.12')).toMatchObject({ details: expect.stringContaining('excludes it') });
+});
+
 /** Publishes a pool with `subnet=block`, and opens these blocks of it. */
 function openRanges(node: TestNode, name: string, prefix: string, ...blocks: readonly string[]) {
   const blockLength = prefixOf(blocks[0] ?? '').length;

@@ -5,7 +5,7 @@
  */
 import { ok } from '@hedgerow/core';
 import { covers, formatPrefix, type Prefix, subtract } from '@hedgerow/core/address';
-import { usableCount } from '@hedgerow/core/internal/book';
+import { type BookPool, usableCount } from '@hedgerow/core/internal/book';
 import {
   blockState,
   type ConnectedSubnet,
@@ -86,7 +86,7 @@ function bridgeName({ config }: Network): string {
 }
 
 /** The blocks of the pool to which the network's bridge is connected, if it can have no further one. */
-export function bridgeBlocks(network: Network, pool: OpenPool): readonly Prefix[] {
+export function bridgeBlocks(network: Network, pool: BookPool): readonly Prefix[] {
   if (network.config.forceAddress === true || pool.prefix.family !== 4) return [];
   return connectedBlocks(network, pool)
     .filter((each) => isOwnDevice(network, each))
@@ -99,7 +99,7 @@ function isOwnDevice(network: Network, { device }: ConnectedSubnet): boolean {
 }
 
 /** The blocks of the pool that the host's devices are connected to. Empty unless the network's bridge is a gateway. */
-function connectedBlocks({ port, config }: Network, pool: OpenPool): readonly ConnectedSubnet[] {
+function connectedBlocks({ port, config }: Network, pool: BookPool): readonly ConnectedSubnet[] {
   const isGateway = config.isGateway === true || config.isDefaultGateway === true;
   if (config.type !== 'bridge' || !isGateway || pool.subnet !== 'block') return [];
   const { family } = pool.prefix;
