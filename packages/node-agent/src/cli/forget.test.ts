@@ -7,7 +7,6 @@ import { isGiveUpOrdered } from '@hedgerow/core/internal/entries';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { AgentHandle } from '../api/index.ts';
 import { type ApiServer, startApi } from '../api/server.ts';
-import { removalStep } from '../api/testAgent.ts';
 import type { ForgetReport } from '../contract/departures.ts';
 import type { MemberReport } from '../contract/members.ts';
 import type { Status } from '../contract/status.ts';
@@ -377,18 +376,32 @@ describe("while a powered-off member's last contact is still recent,", () => {
     expect(asked.indexOf('forget 12D3b')).toBe(3);
   });
 
+  // This host has seen its connection end, as when a new machine has booted at the member's address.
+  const closed: ForgetReport = { ...plan, lastHeardMs: 1_000 };
+  const vetoed: ForgetReport = { ...refused, lastHeardMs: 1_000, contactEndsWithinMs: 40 };
+
   test.each([
-    [1, 0],
-    [0, 1],
-  ])(
-    '--wait on a host that has just started, with %i ms left to repeat the order, exits with %i',
-    async (waitMs, code) => {
-      const steps = [removalStep('forget', [plan.member], { waitMs })];
-      const planRemoval = () => ok({ steps, withoutQuorum: [], unknown: [] });
-      await serve({ forgets: [plan, refused, refused, done].map(ok), more: { planRemoval } });
-      expect(await hedgerow('forget birch --yes --wait')).toMatchObject({ code });
-    },
-  );
+    ['forget birch --yes --wait', undefined, 0],
+    ['forget birch', 'birch', 0],
+    ['forget birch --yes', undefined, 1],
+  ])("`%s` waits for another guardian's contact only if it may", async (args, typed, code) => {
+    await serve({ forgets: [closed, vetoed, done].map(ok) });
+    const ran = await hedgerow(args, typed);
+    expect([ran.code, ran.err.includes('waiting: birch')]).toEqual([code, code === 0]);
+  });
+
+  test('--wait ends with the refusal of a guardian that stays in contact', async () => {
+    await serve({ forgets: [closed, vetoed].map(ok) });
+    expect(await hedgerow('forget birch --yes --wait')).toMatchObject({
+      code: 1,
+      err: expect.stringContaining('birch was not forgotten'),
+    });
+  });
+
+  test('--wait repeats no other refusal', async () => {
+    await serve({ forgets: [closed, refused, done].map(ok) });
+    expect(await hedgerow('forget birch --yes --wait')).toMatchObject({ code: 1 });
+  });
 
   test('new contact ends the wait with a refusal', async () => {
     const back = { ...silent(240_000), isConnected: true };

@@ -8,22 +8,15 @@ import { waitFor } from './agentCalls.ts';
 import type { CommandContext } from './commands/types.ts';
 import { readRoster } from './roster.ts';
 
-/**
- * Waits until the member to be forgotten no longer counts as running, or is in contact again, and returns its latest
- * report. A non-interactive `forget` waits only with `--wait`, because the refusal is the only warning to a script that
- * the member may merely be cut off.
- */
+/** Waits until the member to be forgotten no longer counts as running, or is in contact again, and returns its latest report. */
 export async function waitForContactExpiry(
-  { config, command, io }: CommandContext,
+  context: CommandContext,
   first: ForgetReport,
 ): Promise<Result<ForgetReport>> {
-  const { wait, yes } = command.opts<{ wait?: boolean; yes?: boolean }>();
-  const mayWait = wait || (!yes && io.ask !== undefined);
+  const { config } = context;
   let leftMs = msUntilContactExpires(first);
-  if (!mayWait || leftMs === 0 || (await isAnswering(config.run, first))) return ok(first);
-  io.err(
-    `waiting: ${nameOrId(first)} has only just stopped answering, and counts as running for up to ${roundedDurationText(leftMs)} more. Check meanwhile that it is off.`,
-  );
+  if (!mayWait(context) || leftMs === 0 || (await isAnswering(config.run, first))) return ok(first);
+  announceWait(context, first, leftMs);
   const isWaitOver = (report: ForgetReport): boolean => {
     const previousLeftMs = leftMs;
     leftMs = msUntilContactExpires(report);
@@ -33,28 +26,44 @@ export async function waitForContactExpiry(
   return waitFor(() => callAgent(config.run, 'GET /v1/forget', { member }), isWaitOver, leftMs);
 }
 
-/** The pause before a refused `forget` is ordered again, in milliseconds. */
-const retryDelayMs = 5_000;
+/** The longest pause before a refused `forget` is ordered again, in milliseconds. */
+const maxRetryDelayMs = 5_000;
 
 /**
- * Pauses, and returns true, if `--wait` should repeat a refused `forget`. An agent that has had no contact with the
- * member since its start cannot tell in advance for how long the guardians count it as running.
+ * Orders a `forget` again while guardians refuse it because of their own recent contact, and returns its last report.
+ * This host cannot predict that refusal: it may have just started, or have seen its own connection end, as when a new
+ * machine at the member's address resets it.
  */
-export async function waitBeforeRetry(
-  { config, command }: CommandContext,
-  member: string,
-): Promise<boolean> {
-  const { wait, unsafe } = command.opts<{ wait?: boolean; unsafe?: boolean }>();
-  if (!wait || unsafe) return false;
-  const plan = await callAgent(config.run, 'POST /v1/forget/plan', { lost: [member] });
-  const step = plan.ok
-    ? plan.value.steps.find(({ members }) => members.includes(member))
-    : undefined;
-  const report = await callAgent(config.run, 'GET /v1/forget', { member });
-  if (!step?.waitMs || step.hasFailed || !report.ok) return false;
-  if (report.value.lastHeardMs !== null || report.value.hasRestarted) return false;
-  await sleep(Math.min(retryDelayMs, step.waitMs));
-  return true;
+export async function repeatWhileInContact(
+  context: CommandContext,
+  first: ForgetReport,
+  orderAgain: () => Promise<Result<ForgetReport>>,
+): Promise<Result<ForgetReport>> {
+  const { contactEndsWithinMs: waitMs } = first;
+  if (waitMs === undefined || !mayWait(context)) return ok(first);
+  announceWait(context, first, waitMs);
+  const deadlineMs = performance.now() + waitMs;
+  for (;;) {
+    await sleep(Math.min(maxRetryDelayMs, waitMs / 4));
+    const isLast = performance.now() >= deadlineMs;
+    const report = await orderAgain();
+    if (isLast || !report.ok || report.value.contactEndsWithinMs === undefined) return report;
+  }
+}
+
+/**
+ * A non-interactive `forget` waits only with `--wait`, because the refusal is the only warning to a script that the
+ * member may merely be cut off.
+ */
+function mayWait({ command, io }: CommandContext): boolean {
+  const { wait, yes } = command.opts<{ wait?: boolean; yes?: boolean }>();
+  return wait === true || (!yes && io.ask !== undefined);
+}
+
+function announceWait({ io }: CommandContext, report: ForgetReport, leftMs: number): void {
+  io.err(
+    `waiting: ${nameOrId(report)} has only just stopped answering, and counts as running for up to ${roundedDurationText(leftMs)} more. Check meanwhile that it is off.`,
+  );
 }
 
 function msUntilContactExpires({ preview, isConnected }: ForgetReport): number {

@@ -67,6 +67,8 @@ export interface ForgetReport {
   readonly state: 'none' | 'running' | 'done' | 'refused';
   /** Present if the `forget` was refused because the member has started since the order. */
   readonly hasRestarted?: true;
+  /** Present if a guardian refused the `forget` because of recent contact. If the member is off, that ends within this many milliseconds. */
+  readonly contactEndsWithinMs?: number;
   /** The outcome or, while the operation runs, what it is waiting for. */
   readonly message?: string;
   /** The member that now owns the forgotten member's space. */

@@ -29,7 +29,7 @@ import {
   storedKeyPath,
 } from '../forgetAdvice.ts';
 import { loadRevoker, revokeUnstarted } from '../forgetUnstarted.ts';
-import { waitBeforeRetry, waitForContactExpiry } from '../forgetWait.ts';
+import { repeatWhileInContact, waitForContactExpiry } from '../forgetWait.ts';
 import { checkRemoteLeave, waitUntilAbleToLeave } from '../leaveCheck.ts';
 import { followLeave, hasNoContainers } from '../leaveProgress.ts';
 import { confirm, printResult } from '../output.ts';
@@ -330,17 +330,20 @@ async function waitForForget(
   request: CallArguments<'POST /v1/forget'>[0],
 ): Promise<Result<ForgetReport>> {
   const { timeout, unsafe } = context.command.opts<Flags>();
-  const last = await waitFor(
-    () => callAgent(context.config.run, 'GET /v1/forget', { member }),
-    ({ state }) => state !== 'running',
-    timeoutMs,
-  );
+  const awaitOutcome = (): Promise<Result<ForgetReport>> =>
+    waitFor(
+      () => callAgent(context.config.run, 'GET /v1/forget', { member }),
+      ({ state }) => state !== 'running',
+      timeoutMs,
+    );
+  const first = await awaitOutcome();
+  if (!first.ok) return first;
+  const last = await repeatWhileInContact(context, first.value, async () => {
+    const started = await callAgent(context.config.run, 'POST /v1/forget', request);
+    return started.ok ? awaitOutcome() : started;
+  });
   if (!last.ok) return last;
   const report = last.value;
-  if (report.state === 'refused' && (await waitBeforeRetry(context, member))) {
-    const started = await callAgent(context.config.run, 'POST /v1/forget', request);
-    return started.ok ? waitForForget(context, member, timeoutMs, request) : started;
-  }
   if (report.state === 'refused') {
     const suffix = unsafe ? '' : ' Nothing was changed.';
     return refuse('refused', `${nameOrId(report)} was not forgotten: ${report.message}.${suffix}`);

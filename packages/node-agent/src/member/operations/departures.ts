@@ -21,6 +21,7 @@ import {
   signLeaveOrder,
 } from '@hedgerow/core/internal/entries';
 import { isReleaseConfirmed } from '@hedgerow/core/internal/estate';
+import { silentHeartbeats } from '@hedgerow/core/internal/register';
 import type {
   DepartureMethods,
   ForgetOptions,
@@ -252,6 +253,9 @@ function forgetReport(parts: DepartureDeps, member: MemberId): ForgetReport {
     restMs: shell.state.tuning.forgetRestMs,
     state: outcome ?? (isRequested ? 'running' : 'none'),
     ...(finalEvent?.hasRestarted && { hasRestarted: true }),
+    ...(finalEvent?.cause === 'still-running' && {
+      contactEndsWithinMs: (silentHeartbeats + 1) * shell.state.tuning.heartbeatMs,
+    }),
     ...(message === undefined ? {} : { message: withMemberNames(parts, message) }),
     ...(finalEvent?.heir === undefined ? {} : { heir: namedMember(env, finalEvent.heir) }),
   };
