@@ -166,6 +166,7 @@ export const waitingExamples: Examples<WaitingArguments> = {
       { pool, free: 0, prefix: '10.32.7.0/24', member, obstacle: 'pending' },
     ],
     'range-unreachable': [{ pool, free: 0, prefix: '10.32.7.0/24', member }],
+    'range-pinned': [{ pool, free: 0, prefix: '10.32.7.0/24', pinnedBy: 'cedar' }],
     'range-closed': [
       { pool, free: 0, prefix: '10.32.7.0/24', obstacle: 'late' },
       { pool, free: 0, prefix: '10.32.7.0/24', obstacle: 'wiped' },

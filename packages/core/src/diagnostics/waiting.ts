@@ -110,6 +110,9 @@ export interface WaitingArguments {
         readonly obstacle: 'in-use' | 'hold-down' | 'excluded' | 'pending';
       };
     'range-unreachable': ShortageArgs & Peer & { readonly prefix: string };
+    /** The forgotten member `pinnedBy` pins the range `prefix`, which this host's configuration names. */
+    'range-pinned': ShortageArgs &
+      WithNeedsKey & { readonly prefix: string; readonly pinnedBy: string };
     /** The host cannot use its range `prefix` now, and takes no other in its place. */
     'range-closed': ShortageArgs & {
       readonly prefix: string;
@@ -285,6 +288,14 @@ function namedRangeText(say: Terms, args: WaitingArguments['space']['named-range
     pending: `which ${member} has not made available yet. If this lasts, ${say.run('doctor')} on ${member}`,
   };
   return `the option "range" names ${prefix}, ${reasons[obstacle]}`;
+}
+
+function endPinsAdvice(
+  say: Terms,
+  { pinnedBy, needsKey }: WithNeedsKey & { readonly pinnedBy: string },
+): string {
+  const command = `run \`${endPinsCommand(pinnedBy, needsKey)}\``;
+  return `If it never will, ${say.either(command, runForget(say, pinnedBy))}; a later boot would duplicate addresses`;
 }
 
 function closedRangeText(say: Terms, args: WaitingArguments['space']['range-closed']): string {
@@ -517,7 +528,7 @@ export const waitingCatalogueIn = (say: Terms): Catalogue<WaitingArguments> => (
       ),
     ],
     risk: risks.forget,
-    riskyCauses: ['pinned', 'hold-down', 'owners-unreachable', 'range-unreachable'],
+    riskyCauses: ['pinned', 'hold-down', 'owners-unreachable', 'range-unreachable', 'range-pinned'],
     runbook: 'docs/runbooks/full-pool.md',
     messages: {
       requesting: (args) => spaceRequestText(say, args),
@@ -527,12 +538,14 @@ export const waitingCatalogueIn = (say: Terms): Catalogue<WaitingArguments> => (
       'named-range': (args) => namedRangeText(say, args),
       'range-unreachable': ({ prefix, member }) =>
         `the option "range" names ${prefix}, which belongs to ${member}, and this host cannot reach it. Start ${member}. ${forgetIfOffAdvice(say)}`,
+      'range-pinned': (args) =>
+        `the option "range" names ${args.prefix}, which stays unused in case the forgotten host ${args.pinnedBy} boots again. ${endPinsAdvice(say, args)}. Otherwise name another range`,
       'range-closed': (args) => closedRangeText(say, args),
       'range-full': fullRangeText,
       'no-range': (args) =>
         `the pool has too few ranges: ${args.blocks === 1 ? 'its only one is' : `all ${args.blocks} are`} taken, and a host keeps its range even without containers. Remove a host, or ${addAddresses(say, args)}`,
       pinned: (args) =>
-        `the pool has no address to spare: some stay unused in case the forgotten host ${args.pinnedBy} boots again. If it never will, ${say.either(`run \`${endPinsCommand(args.pinnedBy, args.needsKey)}\``, runForget(say, args.pinnedBy))}; a later boot would duplicate addresses. Otherwise ${addAddresses(say, args)}`,
+        `the pool has no address to spare: some stay unused in case the forgotten host ${args.pinnedBy} boots again. ${endPinsAdvice(say, args)}. Otherwise ${addAddresses(say, args)}`,
       'hold-down': (args) => holdDownText(say, args),
       cooldown: ({ pool, cooling, members, seconds }) =>
         `no address is available yet: ${freeAddressesText(cooling)} in cooldown on ${joinNames(members)}, and the first can move here ${seconds === 0 ? 'now' : `in ${seconds} s`}. Try again then, or shorten the cooldown with ${say.either(`\`hedgerow pool set ${pool} cooldown=TIME\``, 'setPool()')}`,

@@ -8,6 +8,7 @@ import {
   capacityOf,
   closedRangesOf,
   countFreeAddresses,
+  departedPins,
   keepsRanges,
   missingRanges,
   namedRangesOf,
@@ -16,7 +17,7 @@ import {
 import type { Env, Waiting } from '../contract/index.ts';
 import { foundNoReserve } from '../exchange/index.ts';
 import { isDraining, isReachable } from '../members/index.ts';
-import { blockKey, estateOf, isBeingRemoved, type NodeState } from '../state/index.ts';
+import { blockKey, estateOf, isBeingRemoved, listsBlock, type NodeState } from '../state/index.ts';
 import { hasUsableAddress } from '../supply/index.ts';
 
 type View = Env['replica']['view'];
@@ -26,14 +27,17 @@ type ClosedRangeObstacle = WaitingArguments['space']['range-closed']['obstacle']
 /** The entry for the first named range that this host lacks, if any. */
 export function waitingForNamedRange(
   state: NodeState,
-  view: View,
+  env: Pick<Env, 'replica'>,
   pool: Pool,
 ): Waiting | undefined {
   const [prefix] = missingRanges(state, pool);
   if (prefix === undefined || isBeingRemoved(state) || pool.disabled) return undefined;
-  const member = view.lookup(pool.name, prefix)?.owner ?? state.member;
+  const range = { pool: pool.name, free: countFreeAddresses(state, pool), prefix };
+  const pins = departedPins(env).find(({ blocks }) => listsBlock(blocks, range));
+  if (pins) return waiting('space', 'range-pinned', { ...range, pinnedBy: pins.member });
+  const member = env.replica.view.lookup(pool.name, prefix)?.owner ?? state.member;
   const obstacle = obstacleOf(state, pool, prefix, member);
-  const args = { pool: pool.name, free: countFreeAddresses(state, pool), prefix, member };
+  const args = { ...range, member };
   return obstacle === 'excluded' || member === state.member || isReachable(state, member)
     ? waiting('space', 'named-range', { ...args, obstacle })
     : waiting('space', 'range-unreachable', args);

@@ -299,7 +299,7 @@ function waitingForSpace(
   const latestSearch = searches.sort((a, b) => a.requestedAtMs - b.requestedAtMs).at(-1);
   const isAddWaiting = state.wanted.has(name) || latestSearch !== undefined;
   const view = env.replica.view;
-  const namedRangeWait = waitingForNamedRange(state, view, pool);
+  const namedRangeWait = waitingForNamedRange(state, env, pool);
   const fullRangeWait = isAddWaiting ? undefined : waitingInFullRange(state, pool);
   if (fullRangeWait && !namedRangeWait) return [fullRangeWait];
   const isLowOnAddresses = isAddWaiting || hasFewFreeAddresses(state, pool);
@@ -350,7 +350,9 @@ function explainMissingSpace(
   if (holdDownWaitingCode) return [holdDownWaitingCode];
   if (foundNoFreeRange(state, view, pool))
     return [
-      waitingForHoldDown(state, pool, [], env.nowMs, env) ?? waitingForFreeRange(state, pool),
+      waitingForPins(state, env, pool) ??
+        waitingForHoldDown(state, pool, [], env.nowMs, env) ??
+        waitingForFreeRange(state, pool),
     ];
   const donorState = hasConnectedPeer ? 'reachable' : 'unreachable';
   return [

@@ -39,7 +39,7 @@ export function withLocalFacts(parts: Host, entry: Waiting): Waiting {
   }
   if (code !== 'space') return entry;
   if (cause === 'range-full') return withBridgeName(parts, entry);
-  if (cause === 'hold-down' || cause === 'pinned') {
+  if (cause === 'hold-down' || cause === 'pinned' || cause === 'range-pinned') {
     if (parts.env.replica.admissions.mayOrder(parts.shell.state.member)) return entry;
     const args = entry.args as WaitingArguments['space'][typeof cause];
     return waiting(code, cause, { ...args, needsKey: true });
