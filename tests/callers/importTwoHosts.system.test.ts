@@ -90,7 +90,8 @@ describe.skipIf(
     const { started } = await formCluster([first, second], [pool], startReady);
     for (const { host } of [second, first])
       await host.must(hedgerow, typed, { timeoutMs: 120_000 });
-    await first.host.must(hedgerow, ['migration', 'end', 'default']);
+    const ended = await first.host.must(hedgerow, ['migration', 'end', 'default']);
+    expect(ended.stdout).toContain('holds back no address');
     await started[1].stop();
     const agents = [started[0], await startReady(second)];
     const rangesOf = async (agent: AgentProcess): Promise<string> =>
@@ -101,6 +102,7 @@ describe.skipIf(
     await expect
       .poll(() => Promise.all(agents.map(rangesOf)), { timeout: 60_000 })
       .toEqual(['10.244.3.0/24', '10.244.4.0/24']);
+    expect((await first.host.run(hedgerow, ['doctor'])).stdout).toContain('no pool overlaps');
     expect(await add(first.host, 'three')).toMatch(/^10\.244\.3\./);
     expect(await add(second.host, 'three')).toMatch(/^10\.244\.4\./);
   });

@@ -8,11 +8,12 @@ import { contains, type Prefix, prefixOf } from '@hedgerow/core/address';
 import { isFencePending } from '@hedgerow/core/internal/cluster';
 import { type FenceStep, stageOf, subtractPrefixes } from '@hedgerow/core/internal/fence';
 import type { Host } from '../containers/host.ts';
-import { scanAddresses } from '../containers/leaks/index.ts';
+import { addressesOfHost, scanAddresses } from '../containers/leaks/index.ts';
 import { addressLocation } from '../containers/locations.ts';
 import type { WatchedHost } from '../containers/watchers.ts';
 import { hostPrefix } from '../support/addresses.ts';
 import { waitUntil } from '../support/waitUntil.ts';
+import { isReservedByRange } from './rangeReserved.ts';
 
 type Dependencies = Pick<Host, 'pools' | 'runDirectory' | 'shell'>;
 
@@ -108,10 +109,12 @@ async function findOrphans(
   const { fences, member } = parts.shell.state;
   const held = fences.get(name)?.held.get(member) ?? [];
   const accountedPrefixes = [...held, ...(pool.exclude ?? []).map(prefixOf)];
+  const onHost = new Set(addressesOfHost());
   return addresses.flatMap(({ address, text }) => {
     const hasAddress = (prefix: Prefix): boolean => contains(prefix, address);
     if (text === pool.gateway || !range.some(hasAddress) || accountedPrefixes.some(hasAddress))
       return [];
+    if (onHost.has(text) && isReservedByRange(pool, address)) return [];
     if (parts.runDirectory.isAllocated(addressLocation(pool, address))) return [];
     return [hostPrefix(address)];
   });

@@ -18,6 +18,7 @@ import {
   oldAllocatorRange,
   tickMs,
 } from './orphans.ts';
+import { isReservedByRange } from './rangeReserved.ts';
 
 type Dependencies = Pick<Host, 'bootId' | 'env' | 'options' | 'pools' | 'runDirectory' | 'shell'>;
 
@@ -36,7 +37,7 @@ export interface HeldAddressWatch extends Task {
  * Guarantee: the task releases an address only if it was on no interface of this machine at every scan during a whole
  * cooldown, and at two scans at least. An address that the import found on no interface stays held until its sandbox
  * has ended. The task releases nothing while the agent is blind. Nor does it while the import is unfinished, because
- * the old allocator may still list the addresses.
+ * the old allocator may still list the addresses. The host's own interfaces do not count for an address that a range reserves.
  */
 export function watchHeldAddresses(parts: Dependencies): HeldAddressWatch {
   let problem: string | undefined;
@@ -48,7 +49,7 @@ export function watchHeldAddresses(parts: Dependencies): HeldAddressWatch {
     const [before, nowMs] = [absentSinceMs, parts.env.nowMs];
     absentSinceMs = new Map();
     if (observed?.ok !== true) return;
-    const live = new Set([...observed.value.keys(), ...addressesOfHost()]);
+    const onHost = new Set(addressesOfHost());
     for (const pool of poolsWithHolds) {
       const all = heldPrefixes(parts, pool.name);
       const sandboxAddresses = await addressesInSandboxes(
@@ -58,7 +59,8 @@ export function watchHeldAddresses(parts: Dependencies): HeldAddressWatch {
       if (isImporting(parts, pool.name)) continue;
       const held = all.filter((address) => {
         const text = formatAddress(address);
-        if (live.has(text) || sandboxAddresses.has(text)) return false;
+        const isOnHost = onHost.has(text) && !isReservedByRange(pool, address);
+        if (isOnHost || observed.value.has(text) || sandboxAddresses.has(text)) return false;
         const sinceMs = before.get(text);
         absentSinceMs.set(text, sinceMs ?? nowMs);
         return sinceMs !== undefined && nowMs - sinceMs >= effectiveCooldownMs(parts.options, pool);

@@ -39,13 +39,15 @@ export function foreignNetworks(
   networks: readonly HostNetwork[],
   pools: readonly Pool[],
   isOpen: (pool: string, block: Prefix) => boolean,
+  migrated: readonly string[] = [],
 ): readonly HostNetwork[] {
   const isOwnBridge = (network: HostNetwork, pool: Pool): boolean => {
     const firstPrefix = prefixOf(pool.grownFrom?.[0] ?? pool.prefix);
     const isWideEnough =
       network.usesDriver || pool.routes === 'none' || network.prefix.length <= firstPrefix.length;
     return (
-      (isWideEnough && isPodBridge(network, pool)) || isBridgeOfOpenBlock(network, pool, isOpen)
+      (isWideEnough && isPodBridge(network, pool)) ||
+      isBridgeOfOpenBlock(network, pool, isOpen, migrated.includes(pool.name))
     );
   };
   const isInRange = ({ prefix, address }: HostNetwork, pool: Pool): boolean =>

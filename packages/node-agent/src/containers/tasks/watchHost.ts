@@ -151,14 +151,15 @@ async function scanNetworks(parts: Dependencies): Promise<readonly Condition[] |
     const isOpen = parts.shell.state.isLeaving
       ? () => true
       : createOpenBlockCheck(parts.options.runDir, parts.bootId);
+    const fences = [...parts.shell.state.fences];
+    const migratingPools = fences.flatMap(([pool, fence]) => (isFenceInForce(fence) ? [pool] : []));
+    const migratedPools = fences.flatMap(([pool, { state }]) => (state === 'ended' ? [pool] : []));
     const networks = foreignNetworks(
       withDriverBridges(localNetwork.networks, parts.options.stateDir),
       pools,
       isOpen,
+      migratedPools,
     );
-    const fences = [...parts.shell.state.fences];
-    const migratingPools = fences.flatMap(([pool, fence]) => (isFenceInForce(fence) ? [pool] : []));
-    const migratedPools = fences.flatMap(([pool, { state }]) => (state === 'ended' ? [pool] : []));
     return [
       ...overlapWarnings(
         pools,

@@ -110,7 +110,7 @@ export function buildDelegateConfig(
   const isGateway = type === 'bridge' ? true : undefined;
   const main: Fields = { type, mtu, ipMasq, isGateway, ...delegate, capabilities, runtimeConfig };
   const notes = [
-    `the flannel plugin is replaced by the ${String(type)} plugin that it calls. Keep flanneld for the routes, and stop its installer (or k3s) from writing this file again`,
+    ...replacementNotes(String(type), FLANNEL_IPMASQ !== 'false'),
     ...(hasFile
       ? []
       : [
@@ -118,6 +118,17 @@ export function buildDelegateConfig(
         ]),
   ];
   return ok({ file: { ...file, main, ipam }, clusterSubnets, notes });
+}
+
+/** Says what replaces flannel. If flanneld masquerades, the network's own `ipMasq` is off, and the agent must take that over. */
+function replacementNotes(delegate: string, isMasquerading: boolean): readonly string[] {
+  const successor = isMasquerading
+    ? '--routes and --forwarding on, which replace its routes and its masquerading'
+    : '--routes, which replaces its routes';
+  return [
+    `the flannel plugin is replaced by the ${delegate} plugin that it calls. Stop flannel's installer (or k3s) from writing this file again`,
+    `keep flanneld until the migration has ended and every agent runs with ${successor}`,
+  ];
 }
 
 function readEnvironment(path: string, exists: boolean): Result<z.output<typeof envSchema>> {

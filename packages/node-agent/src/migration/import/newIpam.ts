@@ -358,7 +358,7 @@ function routerNote({ gateway, pool }: PooledRange): readonly string[] {
   ];
 }
 
-/** Advises which pool to add for a subnet that is in none. With flannel, the pool covers the range of all nodes. */
+/** Advises which pool to add for a subnet that is in none. With flannel, it has a range for each host, and is routed. */
 function missingPoolAdvice(
   old: OldNetwork,
   subnet: Prefix,
@@ -368,7 +368,7 @@ function missingPoolAdvice(
     (each) => each.length < subnet.length && covers(each, subnet),
   );
   if (clusterSubnet !== undefined)
-    return `${poolAdvice(cluster, { subnet: clusterSubnet, gateway: undefined, isRouted: false })} adds one for all hosts`;
+    return `\`hedgerow pool add NAME=${formatPrefix(clusterSubnet)},block=${subnet.length},subnet=block --migrating\` adds one in which each host keeps its subnet`;
   const ranges = old.sets.flat().filter((range) => covers(subnet, range.subnet));
   const command = poolAdvice(cluster, {
     subnet,

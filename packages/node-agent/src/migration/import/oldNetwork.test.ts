@@ -565,6 +565,16 @@ describe('an imported per-node subnet', () => {
       },
       { type: 'portmap' },
     ]);
+    expect(old.notes.join()).toContain('--forwarding on');
+    const elsewhere = saved(
+      'FLANNEL_NETWORK=10.7.0.0/16\nFLANNEL_SUBNET=10.7.4.1/22\nFLANNEL_IPV6_NETWORK=fd07::/56\nFLANNEL_IPV6_SUBNET=fd07:0:0:4::1/64\nFLANNEL_MTU=1450\nFLANNEL_IPMASQ=false\n',
+    );
+    const withoutPool = imported('host-local', flannel(elsewhere));
+    expect(withoutPool.objections).toEqual([
+      expect.stringContaining('NAME=10.7.0.0/16,block=22,subnet=block --migrating'),
+      expect.stringContaining('NAME=fd07::/56,block=64,subnet=block --migrating'),
+    ]);
+    expect(withoutPool.notes.join()).not.toContain('--forwarding');
     const odd = flannel(
       saved('FLANNEL_SUBNET=10.244.7.1/24\nFLANNEL_MTU=1450\nFLANNEL_IPMASQ=True'),
     );

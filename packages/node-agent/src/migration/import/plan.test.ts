@@ -43,6 +43,21 @@ const hidden: ImportFacts = { ...before, netnsByAddress: new Map(), locate: () =
 const uncertain: ImportFacts = { ...hidden, locate: () => ({ sandboxes, isUncertain: true }) };
 const { locate: _, ...ofDocker } = hidden;
 
+it("fences the host's own addresses, except those that its range reserves", () => {
+  const onHost = ['10.244.1.0', '10.244.1.1', '10.244.1.7'];
+  const fencedIn = (subnet: string) =>
+    planSteps(
+      {
+        ...before,
+        netnsByAddress: new Map(),
+        onHost,
+        cluster: cluster(undefined, [], { subnet, blockLength: 24 }),
+      },
+      [],
+    ).map((step) => step.address);
+  expect([fencedIn('block'), fencedIn('pool')]).toEqual([['10.244.1.7'], onHost]);
+});
+
 it.each<[string, ImportFacts, string]>([
   ['is on no interface of its sandbox', hidden, 'adopt'],
   ['may be that of an unidentified sandbox', uncertain, 'hold'],

@@ -6,6 +6,7 @@ import { must } from '@hedgerow/core';
 import { contains, type Prefix, parseAddress, prefixOf } from '@hedgerow/core/address';
 import type { Allocator, Holder } from '../../containers/allocator/index.ts';
 import type { PoolReport } from '../../contract/pools.ts';
+import { isReservedByRange } from '../rangeReserved.ts';
 import { type ClusterState, locallyHeldAddresses, ownMigrationStage } from './fence.ts';
 import type { SandboxLocator } from './machine.ts';
 import type { ForeignLease, ImportPlan, Step } from './types.ts';
@@ -204,6 +205,7 @@ function stepForUnlistedAddress(facts: ImportFacts, address: string): Step | und
   if (holder.ok && holder.value !== undefined) return undefined;
   const owner = { address, network: '', container: '', interface: '' };
   const step = { ...owner, pool: pool.name, netns: netns ?? '' };
+  if (netns === undefined && isReservedByRange(pool, must(parseAddress(address)))) return undefined;
   if (netns === undefined)
     return { ...step, ...holdVerdict(facts, address, 'an interface of the host has it') };
   const where = `in use in ${netns || 'a network namespace of this machine'}`;

@@ -70,14 +70,14 @@ test("a route for a whole pool is split, because the pool's bridge has that rout
   ]);
 });
 
-test("a bridge with an open block's gateway is Hedgerow's, unless host-local has a lease there", () => {
+test("a bridge with an open block's gateway is Hedgerow's, unless host-local has a lease there and no migration has ended", () => {
   const leaseDir = mkdtempSync(join(tmpdir(), 'leases-'));
   onTestFinished(() => rmSync(leaseDir, { recursive: true }));
   mkdirSync(join(leaseDir, 'cbr0'));
   for (const name of ['lock', '10.9.0.2']) writeFileSync(join(leaseDir, 'cbr0', name), '');
   const pool = must(parsePoolSpec('mynet=10.22.0.0/16,block=24,subnet=block'));
   const isOwn = (found: HostNetwork, isOpen = true) =>
-    isBridgeOfOpenBlock(found, pool, () => isOpen, leaseDir);
+    isBridgeOfOpenBlock(found, pool, () => isOpen, false, leaseDir);
   const cni0 = network('cni0', '10.22.64.1/24', true);
   expect(isOwn(cni0)).toBe(true);
   expect(isOwn(cni0, false)).toBe(false);
@@ -86,6 +86,7 @@ test("a bridge with an open block's gateway is Hedgerow's, unless host-local has
   expect(isOwn(network('eth1', '10.22.64.1/24'))).toBe(false);
   writeFileSync(join(leaseDir, 'cbr0', '10.22.64.2'), '');
   expect(isOwn(cni0)).toBe(false);
+  expect(isBridgeOfOpenBlock(cni0, pool, () => true, true, leaseDir)).toBe(true);
 });
 
 const overlapTexts = (...args: Parameters<typeof overlapWarnings>) =>
