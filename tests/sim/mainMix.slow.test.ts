@@ -70,6 +70,11 @@ it('a node that boots alone need not open its block of a pool that is being remo
   expect(simulate(script, { ...options, untilMs: 400_000 }).violation).toBe(undefined);
 });
 
+it('the blocks of a killed agent expire from its end, not from its last step', () => {
+  const { script, options } = mainMix(2700047);
+  expect(simulate(script, { ...options, untilMs: 100_000 }).violation).toBe(undefined);
+});
+
 it('with --forget-after, a node that is cut off is forgotten, and stops allocating', () => {
   const actions = [
     { atMs: 0, name: 'forgetAfter', args: [60_000] },

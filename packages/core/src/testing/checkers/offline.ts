@@ -63,23 +63,31 @@ export function offlineBlocksExpire(): Checker {
   const unconfirmedNodes = new Set<Machine>();
   /** The pins as of each agent's last step, which is when it last told the plugin. */
   const pinsByMachine = new Map<Machine, readonly number[]>();
+  function renewIfConfirmed(node: Machine): void {
+    const { state, cluster, member, wallErrorMs = 0 } = node;
+    if (state?.booted !== true || !areBlocksConfirmed(state)) return;
+    unconfirmedNodes.delete(node);
+    if (state.offline === undefined) return;
+    // Allow extra time if the wall clock is ahead at the confirmation. Correcting that clock later extends the use of
+    // the blocks, which is a documented limit.
+    const endMs = cluster.nowMs + Math.max(0, wallErrorMs) + state.tuning.forgetRestMs / 2;
+    expiryMsByMember.set(member, Math.max(endMs, expiryMsByMember.get(member) ?? 0));
+  }
   return {
     invariant: 'S11',
     says: 'offline blocks serve for half the hold-down after the last confirmation at most',
     stepped(node) {
-      const { state, cluster, member, wallErrorMs = 0 } = node;
+      const { state } = node;
       if (state?.offline?.untilMs !== undefined || state?.offline?.hasOpenedPins)
         unconfirmedNodes.add(node);
       if (state?.offline?.pins && state.offline.writing === undefined)
         pinsByMachine.set(node, pinsOnDisk(node));
-      if (state?.booted !== true || !areBlocksConfirmed(state)) return undefined;
-      unconfirmedNodes.delete(node);
-      if (state.offline === undefined) return undefined;
-      // Allow extra time if the wall clock is ahead at the confirmation. Correcting that clock later extends the use of
-      // the blocks, which is a documented limit.
-      const endMs = cluster.nowMs + Math.max(0, wallErrorMs) + state.tuning.forgetRestMs / 2;
-      expiryMsByMember.set(member, Math.max(endMs, expiryMsByMember.get(member) ?? 0));
+      renewIfConfirmed(node);
       return undefined;
+    },
+    // An idle agent takes no step, but renews the confirmation in its run directory until it is killed.
+    killed(node) {
+      if (node.pausedUntilMs <= node.cluster.nowMs) renewIfConfirmed(node);
     },
     claimed(node, address) {
       const { cluster, member, name } = node;

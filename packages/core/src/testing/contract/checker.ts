@@ -24,6 +24,8 @@ export interface Checker {
   stored?(node: Machine): string | undefined;
   /** A node processed an input. */
   stepped?(node: Machine, input: Input): string | undefined;
+  /** A node's agent is being killed. It still has its state. */
+  killed?(node: Machine): void;
   /** A node raised an alarm. */
   alarm?(node: Machine, alarm: Alarm): string | undefined;
   /** A node switched to a checkpoint. `stepped` has been called for that step. */

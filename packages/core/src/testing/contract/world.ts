@@ -247,7 +247,7 @@ export interface News<Node> {
    */
   excuse(invariant: string, limit: string, what?: string, when?: string): void;
   /** @internal An agent was killed at this point, and its last write was for this message or input. */
-  crashed(point: string, cause: string): void;
+  crashed(node: Node, point: string, cause: string): void;
   /** @internal A node is about to process an input of this type. */
   stepping(node: Node, what: string): void;
   /** @internal A node has processed an input. */

@@ -230,7 +230,7 @@ export class SimNode implements Machine {
     const { cluster } = this;
     if (this.running === undefined) return;
     cluster.say(() => `${this.name} is killed (${point})`);
-    cluster.crashed(point, this.cause);
+    cluster.crashed(this, point, this.cause);
     const { replica } = this.running.env;
     this.confirmation.update(this);
     this.running = undefined;

@@ -214,6 +214,7 @@ export function groupByHook(
   return {
     claimed: checkersWith('claimed'),
     freed: checkersWith('freed'),
+    killed: checkersWith('killed'),
     answered: checkersWith('answered'),
     register: checkersWith('register'),
     stored: checkersWith('stored'),

@@ -228,8 +228,9 @@ export class Cluster implements World<SimNode> {
     this.coverage.struck(fault, this.nowMs);
   }
 
-  /** @internal */ crashed(point: string, cause: string): void {
+  /** @internal */ crashed(node: Machine, point: string, cause: string): void {
     this.coverage.crashed(point, cause, this.nowMs);
+    for (const each of this.checkersByHook.killed) each.killed?.(node);
   }
 
   isTainted(pool: string, prefix: string): boolean {
