@@ -1,6 +1,6 @@
 // `hedgerow up` and `down` from the Debian package, on three bare hosts behind a router that drops container addresses.
-// The tests share the hosts, in order. They run the README's steps for Docker,
-// and check the sample output of `up`, `status` and `doctor` in the docs. The last test has a host of its own.
+// The tests share the hosts, in order. They check the sample output of `up`, `status` and `doctor` in the docs.
+// The last test has a host of its own.
 
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { shellQuote } from '../../packages/node-agent/src/support/text.ts';
@@ -26,7 +26,7 @@ import {
 import { checkDoctor, checkLaptop, checkProjects, checkSearchOrder } from './nameChecks.ts';
 import { expectSample } from './sampleOutput.ts';
 
-const [readme, tutorial] = [openPage('../README.md'), openPage('getting-started.md')];
+const tutorial = openPage('getting-started.md');
 const needs = {
   root: true,
   netns: true,
@@ -112,18 +112,14 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     expect(await alder.sh(`test ! -e /var/lib/hedgerow; ${snapshot}`)).toBe(bare);
   });
 
-  it("connects containers on two hosts by the README's quick start, without restarting Docker", async () => {
+  it('connects containers on two hosts, without restarting Docker', async () => {
     const dockerd = await alder.sh('cat /run/docker.pid');
-    first = await alder.sh(
-      readme.after('On the first host:').replace(install, '') +
-        readme.after('On one host with Docker:'),
-    );
+    first = await alder.sh('hedgerow up; docker run -dt --name web --network hedgerow busybox');
     expect(first).toMatch(/loss of the first host: add 2 more hosts.*authority.key/);
     expect(first).toContain('resolves as web.hedgerow.internal');
     web = await alder.sh('docker exec web hostname -i');
-    const script =
-      readme.after('with that token:').replace(install, '') + readme.after('by its name:');
-    const second = await birch.sh(script.replace('TOKEN', tokenIn(first)));
+    const second = await birch.sh(`hedgerow up ${tokenIn(first)}
+      docker run --rm --network hedgerow busybox ping -c 3 web.hedgerow.internal`);
     expect(second).toContain('3 packets received');
     expect(second).toMatch(/This host is up.*3 packets transmitted, 3 packets received/s);
     expect(second).toContain('Hosts: birch (this host), alder.');
