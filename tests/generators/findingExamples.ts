@@ -100,6 +100,7 @@ export const findingExamples: Examples<FindingArguments> = {
   },
   bridge: {
     'no-proxy': [{ bridge, command }],
+    'beside-ptp': [{ bridge, command }],
     'slow-proxy': [{ bridge, command }],
     ipv6: [{ bridge, pool }],
   },

@@ -25,6 +25,7 @@ export const warningExamples: Examples<OverlapArguments & WarningArguments> = {
     network: [{ ...network, hasRanges: false }],
     docker: [{ ...network, device: 'docker0' }],
     'docker-network': [{ ...network, device: 'br-0123456789ab' }],
+    'second-bridge': [{ ...network, device: 'cni1', first: 'cni0' }],
     'docker-in-range': [
       { ...network, device: 'br-0123456789ab' },
       { ...network, device: 'docker0' },

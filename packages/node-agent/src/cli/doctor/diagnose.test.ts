@@ -407,6 +407,15 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
     { ...withCni({ networks: [bridged] }), sysctls: proxied('1', '80') },
     /^warning the first packet .*do: sysctl -w net\.ipv4\.neigh\.cni0\.proxy_delay=0/,
   ],
+  [
+    'bridges',
+    {
+      ...withCni({ networks: [bridged, { ...network, plugin: { type: 'ptp' } }] }),
+      pools: [{ ...pool, subnet: 'block' }],
+      sysctls: proxied('0', '80'),
+    },
+    /^problem containers on cni0 .* ptp network in the same range.*proxy_arp=1/,
+  ],
   ['bridges', { ...withCni({ networks: [bridged] }), sysctls: proxied('', '') }, /^skipped/],
   [
     'bridges',

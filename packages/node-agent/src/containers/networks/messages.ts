@@ -20,6 +20,7 @@ export interface OverlapArguments {
     docker: NetworkOverlapArgs;
     'docker-network': NetworkOverlapArgs;
     'docker-in-range': NetworkOverlapArgs;
+    'second-bridge': NetworkOverlapArgs & { readonly first: string };
     bridge: BridgeOverlapArgs;
     'kept-bridge': BridgeOverlapArgs & { readonly address: string };
     route: PoolPrefix & {
@@ -75,6 +76,10 @@ export const overlapCatalogue: Catalogue<OverlapArguments, Wording> = {
         remedy: device.startsWith('docker')
           ? 'Move "bip" in /etc/docker/daemon.json out of the pool, restart Docker, and run "hedgerow up"'
           : 'Run "hedgerow doctor" on this host, which prints the commands that create the network again',
+      }),
+      'second-bridge': ({ pool, network, device, first }) => ({
+        message: `the bridges ${first} and ${device} both have ${network}, this host's range of pool ${pool}, so the containers on one of them are unreachable`,
+        remedy: 'Move one of their networks to another pool, and delete its bridge',
       }),
       bridge: (args) => ({
         message: overlapImpactText(args),

@@ -20,6 +20,8 @@ export interface HostNetwork {
   readonly usesDriver?: true;
   /** Set by `foreignNetworks` if the network lies inside a range of this host. */
   readonly isInOwnRange?: true;
+  /** Set by `foreignNetworks` on a second bridge in a range: the name of the first. */
+  readonly firstBridge?: string;
   readonly address: Address;
   readonly prefix: Prefix;
 }

@@ -32,8 +32,8 @@ import type { HostNetwork, HostRoute } from './networks.ts';
 const maxWarnings = 3;
 
 /**
- * Returns the networks that are no bridges of Hedgerow's. The pool's gateway alone does not make a bridge ours: flannel's `cni0` has
- * it on the first node, with a narrower prefix than the pool ever had.
+ * Returns the networks that are no bridges of Hedgerow's, and any second bridge in a range. The pool's gateway alone does not make a
+ * bridge ours: flannel's `cni0` has it on the first node, with a narrower prefix than the pool ever had.
  */
 export function foreignNetworks(
   networks: readonly HostNetwork[],
@@ -55,11 +55,14 @@ export function foreignNetworks(
     covers(prefixOf(pool.prefix), prefix) &&
     prefix.length >= pool.blockLength &&
     isOpen(pool.name, enclosingPrefix(address, pool.blockLength));
-  return networks
-    .filter((network) => !pools.some((pool) => isOwnBridge(network, pool)))
-    .map((network) =>
-      pools.some((pool) => isInRange(network, pool)) ? { ...network, isInOwnRange: true } : network,
-    );
+  const own = networks.filter((network) => pools.some((pool) => isOwnBridge(network, pool)));
+  return networks.flatMap((network): readonly HostNetwork[] => {
+    const isInOwnRange = pools.some((pool) => isInRange(network, pool));
+    if (!own.includes(network)) return [isInOwnRange ? { ...network, isInOwnRange } : network];
+    const first = own.find(({ prefix }) => overlaps(prefix, network.prefix)) ?? network;
+    const isSecond = isInOwnRange && first.device !== network.device;
+    return isSecond ? [{ ...network, firstBridge: first.device }] : [];
+  });
 }
 
 /**
@@ -173,6 +176,8 @@ function networkOverlapWarning(
 ): Condition {
   const { device, prefix } = found;
   const args = { ...poolArgs(pool), network: formatPrefix(prefix), device };
+  if (found.firstBridge)
+    return overlapWarning('second-bridge', { ...args, first: found.firstBridge });
   if (found.isInOwnRange && found.isBridge && !mayBePodBridge(found))
     return overlapWarning('docker-in-range', args);
   if (device.startsWith('docker')) return overlapWarning('docker', args);

@@ -2,7 +2,7 @@
 
 import { isIP } from 'node:net';
 import { prefixOf } from '@hedgerow/core/address';
-import type { Pool } from '@hedgerow/core/internal/pool';
+import { hasHostRanges, type Pool } from '@hedgerow/core/internal/pool';
 import type { Facts } from '../../cli/doctor/facts.ts';
 import { type Finding, okFinding, skippedFinding, toFinding } from '../../cli/doctor/findings.ts';
 import { defaultExportTable } from '../../contract/routing.ts';
@@ -125,8 +125,29 @@ function checkProbe(
   });
 }
 
-/** Checks proxy ARP. Containers on a bridge treat the whole pool as on-link, so the host must answer for other nodes. */
-export function checkBridges({ cni, pools, sysctls }: Facts): readonly Finding[] {
+/** Checks proxy ARP. Containers on a bridge treat their subnet as on-link, so the host must answer for the others in it. */
+export function checkBridges(facts: Facts): readonly Finding[] {
+  return [...checkSharedBridges(facts), ...checkRangeBridges(facts)];
+}
+
+/** A bridge in a host's range needs proxy ARP only beside a network of `ptp`. */
+function checkRangeBridges({ cni, pools, sysctls, runtimes = [] }: Facts): readonly Finding[] {
+  const ptpPools = [
+    ...cni.networks.filter(({ plugin }) => plugin?.type === 'ptp'),
+    ...runtimes.flatMap(({ networks = [] }) => networks).filter(({ link }) => link?.type === 'ptp'),
+  ].flatMap((network) => network.pools);
+  const mixedPools = pools
+    .filter((pool) => hasHostRanges(pool) && familyOf(pool.prefix) === 4)
+    .filter(({ name }) => ptpPools.includes(name));
+  return cni.networks.flatMap(({ bridge, pools: names }) => {
+    if (bridge === undefined || !mixedPools.some(({ name }) => names.includes(name))) return [];
+    const { arp, delay } = bridgeSysctls(bridge);
+    const command = `sysctl -w ${shellQuote(arp)}=1 ${shellQuote(delay)}=0`;
+    return sysctls[arp] === '0' ? [networkFault('bridge', 'beside-ptp', { bridge, command })] : [];
+  });
+}
+
+function checkSharedBridges({ cni, pools, sysctls }: Facts): readonly Finding[] {
   const bridgedNetworks = cni.networks.flatMap(({ bridge, pools: names }) => {
     const wholeSubnetPools = pools.filter((p) => names.includes(p.name) && p.subnet === 'pool');
     return bridge === undefined

@@ -70,6 +70,7 @@ export interface NetworkFindingArguments {
   };
   bridge: {
     'no-proxy': BridgeArgs;
+    'beside-ptp': BridgeArgs;
     'slow-proxy': BridgeArgs;
     ipv6: { readonly bridge: string; readonly pool: string };
   };
@@ -236,6 +237,10 @@ export const networkFindings: Catalogue<NetworkFindingArguments, Wording> = {
       'no-proxy': ({ bridge, command }) => ({
         message: `containers on ${bridge} cannot reach those of other hosts`,
         remedy: command,
+      }),
+      'beside-ptp': ({ bridge, command }) => ({
+        message: `containers on ${bridge} cannot reach those of a ptp network in the same range`,
+        remedy: `start the agent with --forwarding on, or run after each boot: ${command}`,
       }),
       'slow-proxy': ({ bridge, command }) => ({
         message: `the first packet from ${bridge} to each container of another host waits up to 0.8 s`,

@@ -9,7 +9,11 @@ import { parsePoolSpec } from '@hedgerow/core/internal/pool';
 import { expect, onTestFinished, test } from 'vitest';
 import { isBridgeOfOpenBlock } from '../../containers/networks/blockBridge.ts';
 import type { HostNetwork } from '../../containers/networks/networks.ts';
-import { matchesOwnership, overlapWarnings } from '../../containers/networks/overlaps.ts';
+import {
+  foreignNetworks,
+  matchesOwnership,
+  overlapWarnings,
+} from '../../containers/networks/overlaps.ts';
 import { filterRoutable } from './desired.ts';
 
 const pools = (...specs: readonly string[]) => specs.map((spec) => must(parsePoolSpec(spec)));
@@ -87,6 +91,23 @@ test("a bridge with an open block's gateway is Hedgerow's, unless host-local has
   writeFileSync(join(leaseDir, 'cbr0', '10.22.64.2'), '');
   expect(isOwn(cni0)).toBe(false);
   expect(isBridgeOfOpenBlock(cni0, pool, () => true, true, leaseDir)).toBe(true);
+});
+
+test("Docker's own allocator and a second bridge have their own warnings in this host's range", () => {
+  const ranged = pools('mynet=10.22.0.0/16,block=24,subnet=block');
+  const causesOf = (...bridges: readonly string[]): readonly string[] => {
+    const all = bridges.map((each) => network(...(each.split(' ') as [string, string]), true));
+    const networks = foreignNetworks(all, ranged, (_, block) =>
+      covers(prefixOf('10.22.7.0/24'), block),
+    );
+    return overlapWarnings(ranged, { networks, routers: [] }, []).map(({ cause }) => cause);
+  };
+  expect(causesOf('docker0 10.22.7.1/24')).toEqual(['docker-in-range']);
+  expect(causesOf('br-0123456789ab 10.22.7.129/25')).toEqual(['docker-in-range']);
+  expect(causesOf('br-0123456789ab 10.22.8.1/24')).toEqual(['docker-network']);
+  expect(causesOf('docker0 10.22.7.1/23')).toEqual(['docker']);
+  expect(causesOf('cni0 10.22.7.1/24')).toEqual([]);
+  expect(causesOf('cni0 10.22.7.1/24', 'cni1 10.22.7.1/24')).toEqual(['second-bridge']);
 });
 
 const overlapTexts = (...args: Parameters<typeof overlapWarnings>) =>
