@@ -102,7 +102,9 @@ describe.skipIf(requires(needs))("the README's quick start", { timeout }, () => 
       CNI_COMMAND=ADD CNI_CONTAINERID=other CNI_IFNAME=eth0 CNI_NETNS=/run/netns/other CNI_PATH=/opt/cni/bin /usr/lib/cni/bridge`;
     const refused = await birch.try(addBridge);
     expect(refused.stdout).toMatch(/hedgerow0 already has .*docker network rm hedgerow/s);
-    await birch.sh(`ip netns del other; docker rm -f four web-birch; docker network rm hedgerow
+    // The refused ADD left its bridge, on which release 1.1 of the plugin would fail once.
+    await birch.sh(`ip netns del other; ip link del cni1
+      docker rm -f four web-birch; docker network rm hedgerow
       ${addBridge}`);
     expect(await birch.sh('hedgerow up 2>&1')).toMatch(/Docker is skipped, .* the bridge cni1/);
   });
