@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { onTestFinished } from 'vitest';
 
 /** The subnet of the network `hedgerow`. */
-export const subnet = '10.8.0.0/16';
+export const subnet = '10.8.0.0/28';
 
 /** A container. A name of the form PROJECT-SERVICE-N makes it one of Compose, and PROJECT-SERVICE-run-N one of `compose run`. */
 export interface FakeContainer {

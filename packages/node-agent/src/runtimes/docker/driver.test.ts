@@ -6,12 +6,13 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { must, ok } from '@hedgerow/core';
 import { encodeEntry, signAddition } from '@hedgerow/core/internal/entries';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { type Allocator, openAllocator } from '../../containers/allocator/index.ts';
 import { silentLog } from '../../contract/log.ts';
 import { startAgent } from '../../entries/startAgent.ts';
 import { loadAuthorityKey, signerOf } from '../../member/identity/keys/index.ts';
 import { type Agent, initCluster } from '../../member/index.ts';
+import { subnet as composeSubnet, startComposeDocker } from './composeDocker.fixture.ts';
 import { type Driver, startDriver } from './driver.ts';
 import { type Answer, callDriver, type FakeEngine, requestBodies, startEngine } from './testing.ts';
 
@@ -37,8 +38,8 @@ async function networkOn(subnet: string, range?: string): Promise<string> {
 let macs = 0;
 const newMac = (): string => `02:42:0a:00:00:${(++macs).toString(16).padStart(2, '0')}`;
 
-async function start(): Promise<void> {
-  const places = { runDir, stateDir, socket, engine: engineSocket };
+async function start(engineAt: string = engineSocket): Promise<void> {
+  const places = { runDir, stateDir, socket, engine: engineAt };
   driver = must(await startDriver({ ...places, checkIntervalMs: 20, log: silentLog }));
 }
 
@@ -69,6 +70,27 @@ afterAll(async () => {
 beforeEach(() => {
   for (const { attachment } of must(docker.list())) must(docker.release({ attachment }));
 });
+
+it('with names off, the driver refuses a new container in a clash, and status names the running ones', async () => {
+  const { engine: compose, requests } = await startComposeDocker({
+    'wiki-app-1': { dependsOn: 'db' },
+    'wiki-app-2': { dependsOn: 'db', state: 'starting' },
+    'shop-db-1': {},
+  });
+  await driver.close();
+  await start(compose);
+  onTestFinished(async () => {
+    await driver.close();
+    await start();
+  });
+  const body = requestBodies.named(await networkOn(composeSubnet), newMac(), 'wiki-app-2');
+  expect((await call('RequestAddress', body)).Error).toContain('could lead to shop-db-1');
+  expect(held()).toEqual([]);
+  await expect
+    .poll(() => JSON.stringify(agent.status().notices), { timeout: 30_000 })
+    .toMatch(/will refuse wiki-app-1 at .* will refuse shop-db-1 at/);
+  expect(requests.filter((each) => !each.startsWith('GET '))).toEqual([]);
+}, 60_000);
 
 it("the driver answers Docker's plugin handshake as an IPAM driver", async () => {
   expect(await call('Plugin.Activate')).toEqual({ Implements: ['IpamDriver'] });
