@@ -69,9 +69,9 @@ function nodeWith(specs: readonly string[]) {
     publishBlock(node.files, node.place, pool.name, prefixOf(pool.prefix));
     return { ...pool, book: bookPool(pool) };
   });
-  const infos = pools.map(({ name, prefix, subnet, book }) => {
+  const infos = pools.map(({ name, prefix, subnet, blockLength, book }) => {
     const gateway = book.gateway === 'none' ? undefined : gatewayOf(book);
-    return { name, prefix, subnet, gateway: gateway && formatAddress(gateway) };
+    return { name, prefix, subnet, blockLength, gateway: gateway && formatAddress(gateway) };
   });
   const probe = (address: string) => {
     const checked = checkRequested(

@@ -27,9 +27,15 @@ function saved(content: unknown): string {
 }
 
 const pools = [
-  { name: 'default', prefix: '10.244.0.0/16', subnet: 'pool', gateway: '10.244.0.1' },
-  { name: 'lan', prefix: '192.0.2.0/24', subnet: 'pool', gateway: '192.0.2.254' },
-  { name: 'six', prefix: 'fd00::/64', subnet: 'pool', gateway: 'fd00::1' },
+  {
+    name: 'default',
+    prefix: '10.244.0.0/16',
+    blockLength: 26,
+    subnet: 'pool',
+    gateway: '10.244.0.1',
+  },
+  { name: 'lan', prefix: '192.0.2.0/24', blockLength: 26, subnet: 'pool', gateway: '192.0.2.254' },
+  { name: 'six', prefix: 'fd00::/64', blockLength: 122, subnet: 'pool', gateway: 'fd00::1' },
 ] as const;
 const allocator = {
   pools: () => ok(pools),

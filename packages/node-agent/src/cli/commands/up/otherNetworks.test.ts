@@ -170,7 +170,7 @@ it('removing the Docker network of up also removes the placeholder networks', as
   const host = await hostThatIsUp();
   host.state.networks.docker.push({ ...placeholder, IPAM: { Driver: 'default' } });
   const exec = vi.spyOn(host, 'exec');
-  const [docker] = await findDocker(host);
+  const [docker] = await findDocker(host, []);
   await docker?.remove?.(host);
   expect(exec).toHaveBeenLastCalledWith('docker', 'network', 'rm', 'hedgerow', formerId);
 });
