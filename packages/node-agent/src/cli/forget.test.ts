@@ -410,6 +410,13 @@ describe("while a powered-off member's last contact is still recent,", () => {
     expect(asked).not.toContain('forget 12D3b');
   });
 
+  test('a script without --yes is refused before the wait', async () => {
+    await serve({ forgets: [ok(silent(90_000))] });
+    const { err } = await hedgerow('forget birch --wait');
+    expect(err).toContain('Add --yes');
+    expect(err).not.toContain('waiting');
+  });
+
   test('a script without --wait is refused at once', async () => {
     await serve({ forgets: [ok(silent(90_000)), ok(refused)] });
     expect(await hedgerow('forget birch --yes')).toMatchObject({

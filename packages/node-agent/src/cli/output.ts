@@ -77,14 +77,15 @@ export function rejoinSplitTokens(args: readonly string[]): readonly string[] {
   return words;
 }
 
-/** Makes the operator type a word before an irreversible step. Refusals: `usage` without a terminal, `not-confirmed`. */
-export async function confirm(io: Io, word: string): Promise<Result<void>> {
-  if (io.ask === undefined) {
-    return refuse(
+/** The refusal of a step that needs a confirmation, if nobody can be asked. */
+export const noTerminalRefusal: Result<never> = refuse(
       'usage',
       'Cannot ask for confirmation: standard input is not a terminal. Add --yes to confirm. Nothing was changed.',
     );
-  }
+
+/** Makes the operator type a word before an irreversible step. Refusals: `usage` without a terminal, `not-confirmed`. */
+export async function confirm(io: Io, word: string): Promise<Result<void>> {
+  if (io.ask === undefined) return noTerminalRefusal;
   const typed = await io.ask(`Type ${word} to continue: `);
   const isYes = word === 'yes' && /^y(es)?$/i.test(typed.trim());
   if (isYes || typed.trim() === word) return ok(undefined);

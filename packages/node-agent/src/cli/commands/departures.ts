@@ -32,7 +32,7 @@ import { loadRevoker, revokeUnstarted } from '../forgetUnstarted.ts';
 import { repeatWhileInContact, waitForContactExpiry } from '../forgetWait.ts';
 import { checkRemoteLeave, waitUntilAbleToLeave } from '../leaveCheck.ts';
 import { followLeave, hasNoContainers } from '../leaveProgress.ts';
-import { confirm, printResult } from '../output.ts';
+import { confirm, noTerminalRefusal, printResult } from '../output.ts';
 import { readRoster } from '../roster.ts';
 import { leaveWarning } from '../sponsors.ts';
 import {
@@ -63,6 +63,7 @@ interface Flags {
   readonly now?: boolean;
   readonly yes?: boolean;
   readonly unsafe?: boolean;
+  readonly wait?: boolean;
   readonly timeout: string;
 }
 
@@ -309,10 +310,14 @@ async function fetchForgetPlans(
   context: CommandContext,
   members: readonly string[],
 ): Promise<Result<ForgetReports>> {
+  const { wait, yes } = context.command.opts<Flags>();
   const plans: ForgetReport[] = [];
   for (const text of members) {
     const found = await findMemberToForget(context.config.run, text);
     if (!found.ok) return found;
+    // Refuse before the wait, which can take minutes.
+    if (wait && !yes && context.io.ask === undefined && !found.value.isGone)
+      return noTerminalRefusal;
     const plan = await waitForContactExpiry(context, found.value);
     if (!plan.ok) return plan;
     plans.push(plan.value);

@@ -1,5 +1,6 @@
 /** Finds the Docker networks in which Docker's own allocator uses addresses of a pool. */
 import { covers, formatPrefix, type Prefix, prefixOf } from '@hedgerow/core/address';
+import { connectedSubnets, routeTableNames } from '@hedgerow/core/internal/claims';
 import type { FencedPool } from '@hedgerow/core/internal/fence';
 import { hasHostRanges } from '@hedgerow/core/internal/pool';
 import type { DriverlessNetwork, Facts } from '../../cli/doctor/facts.ts';
@@ -14,7 +15,7 @@ import { recreationRemedy } from './recreateNetwork.ts';
 
 /** Asks Docker only if `up` has found it, or if the agent has seen one of its bridges in a pool. */
 export async function gatherDriverlessNetworks(
-  { runtimes = [], overlaps, pools }: Facts,
+  { runtimes = [], overlaps, pools, tunnelMtu }: Facts,
   host: Host,
 ): Promise<readonly DriverlessNetwork[]> {
   const hasDocker =
@@ -35,20 +36,30 @@ export async function gatherDriverlessNetworks(
     const { pool, subnet } = conflict;
     const ranges = hasHostRanges(pool) ? host.node.ranges(pool.name) : [];
     // Docker allows one bridge for a subnet, and the driver needs the whole pool or range as that subnet.
-    const driverSubnet = (pool.subnet === 'block' ? ranges : [pool.prefix]).find(
+    const freeRanges = ranges.filter((range) => !hasOtherBridge(host, range, network));
+    const driverSubnet = (pool.subnet === 'block' ? freeRanges : [pool.prefix]).find(
       (each) => !subnetsInUse.some((used) => covers(prefixOf(each), used)),
     );
     const isInPool = covers(prefixOf(pool.prefix), subnet);
+    const mtu = pool.routes === 'none' ? undefined : tunnelMtu;
     found.push({
       name: network.Name,
       device: bridgeOf(network),
       pool: pool.name,
       subnet: formatPrefix(subnet),
       isInOwnRange: ranges.some((range) => covers(prefixOf(range), subnet)),
-      remedy: await recreationRemedy(host, network, isInPool ? driverSubnet : undefined),
+      remedy: await recreationRemedy(host, network, isInPool ? driverSubnet : undefined, mtu),
     });
   }
   return found;
+}
+
+/** True if the range would still have a bridge after the removal of this network. The driver then refuses it. */
+function hasOtherBridge(host: Host, range: string, network: DockerNetwork): boolean {
+  const { family } = prefixOf(range);
+  return connectedSubnets(host.read(`/proc/net/${routeTableNames[family]}`), family).some(
+    ({ device, prefix }) => formatPrefix(prefix) === range && device !== bridgeOf(network),
+  );
 }
 
 /** The overlap of Docker's default bridge has another remedy, because that network cannot be removed. */

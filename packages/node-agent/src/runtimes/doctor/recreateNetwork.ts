@@ -13,20 +13,25 @@ interface Container {
   };
 }
 
-/** Without `poolPrefix`, the network must move out of the pool. */
+const mtuOption = 'com.docker.network.driver.mtu';
+
+/** Without `poolPrefix`, the network must move out of the pool. With it, a network without an MTU gets `tunnelMtu`. */
 export async function recreationRemedy(
   host: Host,
   network: DockerNetwork,
   poolPrefix: string | undefined,
+  tunnelMtu?: number,
 ): Promise<string> {
+  const lacksMtu = poolPrefix && tunnelMtu && network.Options?.[mtuOption] === undefined;
+  const newOptions = lacksMtu ? [`${mtuOption}=${tunnelMtu}`] : [];
   if (network.Labels?.['com.docker.compose.project'] !== undefined)
-    return composeRemedy(host, network, poolPrefix);
+    return composeRemedy(host, network, poolPrefix, newOptions);
   const name = shellQuote(network.Name);
   const containers = await containersOn(host, network);
   const commands = [
     ...containers.map(({ container }) => `docker network disconnect ${name} ${container}`),
     `docker network rm ${name}`,
-    await createCommand(host, network, poolPrefix),
+    await createCommand(host, network, poolPrefix, newOptions),
     ...containers.map(({ container, aliasFlags }) =>
       ['docker network connect', ...aliasFlags, name, container].join(' '),
     ),
@@ -41,13 +46,17 @@ async function composeRemedy(
   host: Host,
   { Name, Driver, Labels, Options }: DockerNetwork,
   poolPrefix: string | undefined,
+  newOptions: readonly string[],
 ): Promise<string> {
   const project = Labels?.['com.docker.compose.project'];
   const key = Labels?.['com.docker.compose.network'] ?? Name;
   const option = Driver === 'bridge' ? await missingBackendOption(host, Options) : undefined;
+  const options = [...(option ? [option] : []), ...newOptions].map((each) =>
+    each.replace('=', ': '),
+  );
   const settings = [
     `"ipam: {driver: hedgerow, config: [{subnet: ${poolPrefix}}]}", Compose's form of --ipam-driver`,
-    ...(option ? [`"driver_opts: {${option.replace('=', ': ')}}"`] : []),
+    ...(options.length > 0 ? [`"driver_opts: {${options.join(', ')}}"`] : []),
   ];
   const change = poolPrefix ? settings.join(', and ') : 'a subnet outside the pools';
   const commands = `docker compose stop && docker network rm ${shellQuote(Name)} && docker compose up -d --force-recreate`;
@@ -58,6 +67,7 @@ async function createCommand(
   host: Host,
   { Name, Driver, Internal, Options, Labels }: DockerNetwork,
   poolPrefix: string | undefined,
+  newOptions: readonly string[],
 ): Promise<string> {
   if (Name === networkName && poolPrefix) return 'hedgerow up --yes';
   const needed = poolPrefix && Driver === 'bridge' ? await backendOptions(host) : [];
@@ -66,6 +76,7 @@ async function createCommand(
     ...(Driver === 'bridge' ? [] : ['--driver', Driver]),
     ...(Internal ? ['--internal'] : []),
     ...Object.entries(Options ?? {}).flatMap((option) => ['-o', option.join('=')]),
+    ...newOptions.flatMap((option) => ['-o', option]),
     ...needed.flatMap((option) => ['-o', `com.docker.network.bridge.${option}`]),
     ...Object.entries(Labels ?? {}).flatMap((label) => ['--label', label.join('=')]),
     Name,
