@@ -25,7 +25,16 @@ describe.skipIf(requires({ binaries: ['git', 'gcc'] }))('a global install from a
     home = createHome(cleanup);
     prefix = join(home, 'prefix');
     const url = `git+file://${await copyRepository(join(home, 'repository'))}`;
-    const install = ['npm', 'install', '--global', '--prefer-offline', '--prefix', prefix, url];
+    const install = [
+      'npm',
+      'install',
+      '--global',
+      '--allow-git=root',
+      '--prefer-offline',
+      '--prefix',
+      prefix,
+      url,
+    ];
     await withCachedTools(home, (variables) => runAsUser(home, install, variables));
   }, commandTimeoutMs);
 

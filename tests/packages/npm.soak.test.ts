@@ -27,9 +27,10 @@ describe.skipIf(requires({ binaries: ['git', 'gcc'] }))(
       repository = await copyRepository(join(home, 'repository'));
     });
     afterEach(() => cleanup.run());
+    const fromGit = () => ['--allow-git=root', `git+file://${repository}`];
 
     it('installs from a git URL into a project with no cached tools, and builds the same plugin', async () => {
-      const bin = await installInProject(join(home, 'project'), [`git+file://${repository}`]);
+      const bin = await installInProject(join(home, 'project'), fromGit());
       await expectInstallAllocates(home, bin);
       const plugin = readFileSync(join(bin, 'hedgerow-ipam'));
       expect(plugin.equals(readFileSync(join(dist, 'bin', 'hedgerow-ipam')))).toBe(true);
@@ -41,7 +42,7 @@ describe.skipIf(requires({ binaries: ['git', 'gcc'] }))(
     it('installs only the library from a git URL, and builds no plugin for it', async () => {
       const [project, cache] = [join(home, 'project'), join(home, 'cache')];
       const variables = { HEDGE_LIBRARY_ONLY: '1', HEDGE_TOOL_CACHE: cache };
-      await installInProject(project, [`git+file://${repository}`], variables);
+      await installInProject(project, fromGit(), variables);
       expect(readdirSync(cache)).not.toContain('quickjs');
       expect(readdirSync(join(project, 'node_modules/hedgerow/dist/npm'))).toEqual(['library']);
       const load = [process.execPath, '-p', "typeof require('hedgerow').openIpam"];
@@ -53,7 +54,7 @@ describe.skipIf(requires({ binaries: ['git', 'gcc'] }))(
       mkdirSync(broken);
       writeFileSync(join(broken, 'gcc'), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
       const prefix = join(home, 'prefix');
-      const script = `PATH=${broken}:$PATH npm install -g --prefix ${prefix} git+file://${repository}`;
+      const script = `PATH=${broken}:$PATH npm install -g --prefix ${prefix} ${fromGit().join(' ')}`;
       await withCachedTools(home, (variables) =>
         runAsUser(home, ['sh', '-c', `${script} && ${script}`], variables),
       );
