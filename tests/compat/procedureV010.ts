@@ -1,6 +1,5 @@
-// Runs the numbered steps that docs/how-to/upgrade-from-623671a.md points to, as they are written, on nodes of a test.
+// Runs the numbered steps of docs/how-to/upgrade-from-623671a.md, as they are written, on nodes of a test.
 
-import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { mustRun } from '../support/run.ts';
@@ -22,13 +21,8 @@ interface Step {
   readonly lines: readonly string[];
 }
 
-/** The procedure is in the git history, so this needs a full clone. */
 function readSteps(): readonly Step[] {
-  const [, object = ''] = /`git show (\S+)`/.exec(readFileSync(page, 'utf8')) ?? [];
-  const procedure = execFileSync('git', ['show', object], {
-    cwd: import.meta.dirname,
-    encoding: 'utf8',
-  });
+  const procedure = readFileSync(page, 'utf8');
   const found = procedure.matchAll(/^(\d)\. \*\*On (.+?)\*\*.*?```sh\n(.*?)```/gms);
   return [...found].map(([, number, on = '', block = '']) => ({
     number: Number(number),
