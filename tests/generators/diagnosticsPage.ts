@@ -1,4 +1,4 @@
-// Renders the diagnostics catalogue: a row for each code in docs/reference/diagnostics.md, and all wording in causes.md.
+// Renders the diagnostics catalogue: a row for each code in docs/reference/diagnostics.md, and all messages in causes.md.
 
 import { posix } from 'node:path';
 import {
@@ -125,7 +125,7 @@ const head = `# Diagnostics
 ${note}
 
 \`hedgerow status\`, the log, the live map and the [alert rules](../monitoring/alerts.yaml) use these codes. Each links to its runbook.
-[The full catalogue](causes.md) has the impact and causes of each, with arguments and sample messages.
+[The full catalogue](causes.md) has the causes of each, with arguments and sample messages.
 
 In \`hedgerow status --json\`, each entry of \`alarms\` and \`waiting\` has \`code\`, \`cause\`, \`args\`, \`message\`, \`title\`, \`severity\`,
 \`impact\`, \`steps\` and \`runbook\`, and \`risk\` if it names a destructive command. Match on \`code\`: the wording may change, and new codes and causes may be added. Messages name members;
@@ -140,26 +140,31 @@ function codeTable(entries: readonly RenderedCode[]): string {
   return ['| code | severity | meaning |', '| --- | --- | --- |', ...rows].join('\n');
 }
 
-function entryText({
-  code,
-  title,
-  severity,
-  impact,
-  steps,
-  risk,
-  runbook,
-  samples,
-}: RenderedCode): string {
+/** The only step of most warnings and findings, which the page's introduction states once. */
+const applyRemedy = /^Apply the remedy that `hedgerow doctor` prints(, and run it again)?\.$/;
+
+/** The runbooks are written for the codes of these sections, and have their impact, steps and risks. */
+const sectionsWithRunbooks = ['Alarms', 'Waiting codes'];
+
+function adviceParagraphs({ impact, steps, risk }: Advice): readonly string[] {
+  const numbered = steps.map((step, at) => `${at + 1}. ${step}`).join('\n');
+  return [
+    impact,
+    ...(applyRemedy.test(steps.join()) ? [] : [numbered]),
+    ...(risk === undefined ? [] : [`Risk: ${risk}`]),
+  ];
+}
+
+function entryText(entry: RenderedCode, hasOwnRunbook: boolean): string {
+  const { code, title, runbook, samples } = entry;
   const rows = samples.map(({ cause, args, message }) => {
     const names = args.map((name) => `\`${name}\``).join(', ');
     return `| \`${cause}\` | ${names} | ${message.replaceAll('<', '\\<')} |`;
   });
-  const link = posix.relative('docs/reference', runbook);
   return [
     `### \`${code}\`: ${title}`,
-    `Severity: ${severity}. ${impact} [Runbook](${link}).`,
-    steps.map((step, at) => `${at + 1}. ${step}`).join('\n'),
-    ...(risk === undefined ? [] : [`Risk: ${risk}`]),
+    ...(hasOwnRunbook ? [] : adviceParagraphs(entry)),
+    `[Runbook](${posix.relative('docs/reference', runbook)}).`,
     ['| cause | arguments | message |', '| --- | --- | --- |', ...rows].join('\n'),
   ].join('\n\n');
 }
@@ -202,9 +207,9 @@ export function diagnosticsPage(): string {
 export function messagesPage(): string {
   const parts = sections.flatMap(({ heading, entries }) => [
     `## ${heading}`,
-    ...entries.map(entryText),
+    ...entries.map((entry) => entryText(entry, sectionsWithRunbooks.includes(heading))),
   ]);
   const intro =
-    'The steps and messages of each [diagnostic code](diagnostics.md), with sample values.';
+    'The messages of each [diagnostic code](diagnostics.md), with sample values. For an alarm or a waiting code, follow its runbook, which also states the risks. For a warning or a finding, apply the remedy that `hedgerow doctor` prints.';
   return `${['# Causes and messages', note, intro, ...parts, '## Recovery steps', recoveryTable()].join('\n\n')}\n`;
 }

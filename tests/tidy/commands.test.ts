@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { examples } from '../../packages/node-agent/src/cli/helpExamples.ts';
 import { type Command, commandsFile, commandsPage, program } from '../generators/commandsPage.ts';
+import { sections } from '../generators/diagnosticsPage.ts';
 import { allBlocks, commandsOf, type FencedBlock } from './fencedBlocks.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
@@ -61,11 +62,14 @@ it('diagnostics and runbooks quote only commands and options that exist', () => 
     'docs/how-to/troubleshooting.md',
     ...globSync('docs/runbooks/*.md', { cwd: root }),
   ];
-  const quoted = pages.flatMap((page) =>
-    Array.from(
-      readFileSync(root + page, 'utf8').matchAll(/`(hedgerow [^`]+)`/g),
-      ([, line = '']) => line,
+  const texts = [
+    ...pages.map((page) => readFileSync(root + page, 'utf8')),
+    ...sections.flatMap(({ entries }) =>
+      entries.flatMap(({ impact, steps, risk = '' }) => [impact, ...steps, risk]),
     ),
+  ];
+  const quoted = texts.flatMap((text) =>
+    Array.from(text.matchAll(/`(hedgerow [^`]+)`/g), ([, line = '']) => line),
   );
   expect(quoted.length).toBeGreaterThan(100);
   expect(quoted.filter((line) => unknownIn(line) !== undefined)).toEqual([]);

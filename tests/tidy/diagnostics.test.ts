@@ -1,5 +1,5 @@
 // What is generated from the diagnostics catalogue is current, and its advice leads somewhere. docs/reference/causes.md is the one
-// snapshot of the wording: after a change, run this file with `-u` and read the diff.
+// snapshot of the messages: after a change, run this file with `-u` and read the diff.
 import { globSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { alarms, waitingCatalogue } from '@hedgerow/core/internal/diagnostics';
