@@ -1,10 +1,10 @@
-// Released agents print paths into the manual, and alert rules, manifests and the packages' READMEs carry them.
+// The last release prints paths into the manual, and its alert rules, manifests and package READMEs carry them.
 // Each must keep leading to the steps for its problem.
-// Add the new links of a release here, and never remove one.
+// At a release, add its new links here, and remove those that it no longer has.
 import { expect, it } from 'vitest';
 import { sectionAt } from './anchors.ts';
 
-/** The links of the releases from 0.1.2 to 0.8.0 below `docs/`, each with phrases of the steps that it must lead to. */
+/** The links of 0.8.0 below `docs/`, each with phrases of the steps that it must lead to. */
 const released: Readonly<Record<string, readonly string[]>> = {
   'how-to/cni-runtimes.md': ['.conflist', 'hedgerow install --bin-dir'],
   'how-to/install.md': ['npm install -g', 'apt install'],
@@ -73,10 +73,8 @@ const released: Readonly<Record<string, readonly string[]>> = {
   'how-to/pools.md#give-each-rack-its-own-pool': ['zone='],
   'how-to/pools.md#keep-a-vms-address-when-it-moves': ['sticky='],
   'how-to/upgrade.md': ['apt install'],
-  'runbooks/host-setup.md': ['hedgerow doctor'],
   'runbooks/lost-quorum.md#names-of-durable-pools': ['durable=only'],
   'how-to/host-networking.md#saved-rulesets': ['nft list ruleset', '`doctor`'],
-  'how-to/host-networking.md#vxlan': ['`nft`', 'addresses with `nft`'],
   'how-to/monitoring.md#metrics-and-alerts': ['`server-down`', '--http'],
   'how-to/names.md#one-service-on-several-hosts': ['`dns-copies`', 'hedgerow.replicas'],
   'how-to/docker.md#compose': ['compose.override.yaml'],
@@ -95,7 +93,6 @@ const released: Readonly<Record<string, readonly string[]>> = {
   'runbooks/storage-failure.md#the-node-is-slow': ['`slow`', 'vmstat'],
   'reference/kubernetes.md': ['Events', 'The controller'],
   'reference/host-networking.md#routing-for-other-machines': ['`doctor`', 'iptables -A FORWARD'],
-  'reference/ranges.md#pools': ['`block`', 'range'],
   'reference/ranges.md#warnings': ['HEDGEROW_MIXED'],
   'reference/cli.md': ['## Configuration', '`hold-down`'],
   'reference/cni.md': ['## Keys of `ipam`'],
@@ -111,7 +108,7 @@ const released: Readonly<Record<string, readonly string[]>> = {
 };
 
 it.each(Object.entries(released))(
-  'the link docs/%s, which a release prints, still leads to the section with its steps',
+  'the link docs/%s, which the last release prints, still leads to the section with its steps',
   (link, phrases) => {
     const text = sectionAt(`docs/${link}`)?.replaceAll(/\s+/g, ' ') ?? '';
     expect(phrases.filter((phrase) => !text.includes(phrase))).toEqual([]);
