@@ -1,11 +1,14 @@
 // The live map shows what is true now, or says that it cannot: three real agents, and Chromium at a phone's width.
 import { createHash } from 'node:crypto';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import type { AgentProcess } from '../support/agentProcess.ts';
 import { liveMapUrl, startBrowser } from '../support/browser.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { addressOf, callCni } from '../support/cni.ts';
+import { freePort } from '../support/freePort.ts';
 import { patienceMs } from '../support/patience.ts';
 import { formCluster } from '../support/processCluster.ts';
 import { requires } from '../support/requires.ts';
@@ -19,7 +22,7 @@ import {
 import { until } from '../support/until.ts';
 
 const pools = ['default=10.244.0.0/16,cooldown=0s', 'six=fd00:244::/48'];
-const flags = ['--ui=127.0.0.1:0', '--leak-collection=off', '--heartbeat=1s'];
+const flags = ['--leak-collection=off', '--heartbeat=1s'];
 const width = 375;
 const longName = `shop/${'orders-'.repeat(12)}0`;
 
@@ -31,13 +34,15 @@ describe.skipIf(requires({ binaries: ['chromium'] }))('the live map', () => {
   let birch: TestNode;
   let cedar: TestNode;
   let page: Page;
+  /** The page outlives restarts of alder's agent. */
+  let uiPort: number;
 
   const untilShown = (selector: string, hasText: string | RegExp) =>
     page.locator(selector, { hasText }).first().waitFor();
   const field = () => page.getByRole('combobox', { name: 'Search' });
 
   function start(node: TestNode) {
-    const agent = node.start(...flags);
+    const agent = node.start(...flags, `--ui=127.0.0.1:${node === alder ? uiPort : 0}`);
     agents.set(node, agent);
     return agent;
   }
@@ -76,6 +81,7 @@ describe.skipIf(requires({ binaries: ['chromium'] }))('the live map', () => {
 
   beforeAll(async () => {
     const home = createHome(cleanup);
+    uiPort = await freePort();
     alder = await createNode(cleanup, home, 'alder');
     birch = await createNode(cleanup, home, 'birch');
     cedar = await createNode(cleanup, home, 'cedar');
@@ -100,6 +106,34 @@ describe.skipIf(requires({ binaries: ['chromium'] }))('the live map', () => {
       'shop/db',
       'shop/db-backup',
     ]);
+  });
+
+  it('waits for the hosts when Enter comes before their replies', async () => {
+    await field().fill('');
+    await field().pressSequentially('db\n');
+    await untilShown('.details dd', /^shop\/db$/);
+  });
+
+  it('asks the hosts again for a repeated search, and finds a pod that has moved', async () => {
+    await birch.cni('DEL', idOf('shop/db'));
+    const moved = await addPod(alder, 'shop/db');
+    await field().fill('db');
+    await field().press('Enter');
+    await page.locator('.details h2').getByText(moved, { exact: true }).waitFor();
+
+    await field().fill('db');
+    await untilShown('#found button', `${moved}, `);
+    await field().blur();
+    await alder.cni('DEL', idOf('shop/db'));
+    const back = await addPod(birch, 'shop/db');
+    await field().focus();
+    await untilShown('#found button', `shop/db ${back}, `);
+  });
+
+  it('keeps the zoom buttons off the map', async () => {
+    const map = await page.locator('canvas').boundingBox();
+    const buttons = await page.locator('.tools').boundingBox();
+    expect(buttons?.y).toBeGreaterThanOrEqual(Number(map?.y) + Number(map?.height));
   });
 
   it('finds an address with the length of its subnet, and shows the host beside a long name', async () => {
@@ -145,6 +179,14 @@ describe.skipIf(requires({ binaries: ['chromium'] }))('the live map', () => {
     await untilShown('.timeline output', 'now');
   });
 
+  it('returns to the present with one step back and one forward', async () => {
+    const slider = page.getByRole('slider');
+    await slider.press('ArrowLeft');
+    await page.locator('.page.past').waitFor();
+    await slider.press('ArrowRight');
+    await untilShown('.timeline output', 'now');
+  });
+
   it('marks the addresses of a forgotten host, and a duplicate', async () => {
     const [stray, twice] = [await addPod(cedar, 'shop/stray'), await addPod(cedar, 'shop/old')];
     await agents.get(cedar)?.stop();
@@ -176,5 +218,20 @@ describe.skipIf(requires({ binaries: ['chromium'] }))('the live map', () => {
     await banner.waitFor({ state: 'detached' });
     await agent.stop();
     await banner.waitFor();
+  });
+
+  it('leaves the past when the agent restarts without that history', async () => {
+    await page.getByRole('slider').press('Home');
+    await page.locator('.page.past').waitFor();
+    start(alder);
+    await untilShown('.timeline output', 'now');
+  });
+
+  it('says to open the new link after the token was replaced', async () => {
+    await agents.get(alder)?.stop();
+    rmSync(join(alder.place.stateDir, 'ui.token'));
+    start(alder);
+    await untilShown('.banner', 'open the new link');
+    expect(await page.locator('.state').textContent()).toBe('link outdated');
   });
 });

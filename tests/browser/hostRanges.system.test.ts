@@ -6,10 +6,11 @@ import { createCleanup } from '../support/cleanup.ts';
 import { formCluster } from '../support/processCluster.ts';
 import { requires } from '../support/requires.ts';
 import { createHome, createNode } from '../support/testNode.ts';
+import { until } from '../support/until.ts';
 
 const pools = [
   'default=10.244.0.0/16,block=24,subnet=block',
-  'six=fd00:244::/56,block=64,subnet=block',
+  'containers-v6=fd12:3456:789a:bc00::/56,block=64,subnet=block',
   'flat=10.250.0.0/16',
 ];
 
@@ -17,44 +18,58 @@ describe.skipIf(requires({ binaries: ['chromium'] }))('the live map of hosts wit
   const cleanup = createCleanup();
   afterAll(() => cleanup.run());
 
-  it('lists the ranges of a host that is off, and shows a /64 without listing it', async () => {
+  it('lists the ranges of a host that is off, shows a /64 without listing it, and marks excluded blocks', async () => {
     const home = createHome(cleanup);
     const alder = { number: 1, name: 'alder', node: await createNode(cleanup, home, 'alder') };
     const birch = { number: 2, name: 'birch', node: await createNode(cleanup, home, 'birch') };
     const agents = new Map<string, AgentProcess>();
     const start = ({ number, name, node }: typeof alder) => {
-      const ranges = [`--range=10.244.${number}.0/24`, `--range=fd00:244:0:${number}::/64`];
+      const ranges = [`--range=10.244.${number}.0/24`, `--range=fd12:3456:789a:bc0${number}::/64`];
       const agent = node.start('--ui', '127.0.0.1:0', '--leak-collection', 'off', ...ranges);
       agents.set(name, agent);
       return agent.untilReady();
     };
     await formCluster([alder, birch], pools, start, 'at once');
-    await alder.node.cni('ADD', 'web', { pool: 'six' });
+    await alder.node.cni('ADD', 'web', { pool: 'containers-v6' });
     const page = await (await startBrowser(cleanup)).newPage({ reducedMotion: 'reduce' });
     const errors: string[] = [];
     page.on('pageerror', (error) => errors.push(error.message));
     page.setDefaultTimeout(120_000);
     await page.goto(await liveMapUrl(alder.node));
     const card = page.getByRole('article', { name: 'birch', exact: true });
-    await card.getByText('fd00:244:0:2::/64').waitFor();
+    await card.getByText('fd12:3456:789a:bc02::/64').waitFor();
     await card.locator('.range', { hasText: '10.244.2.0/24' }).getByText('0 of 253').waitFor();
     const ownCard = page.getByRole('article', { name: 'alder', exact: true });
-    await ownCard.getByText('1 of 2^53 or more').waitFor();
+    await ownCard.getByText('1 in use', { exact: true }).waitFor();
+    for (const text of ['fd12:3456:789a:bc01::/64', 'fd12:3456:789a:bc01::2']) {
+      const box = await ownCard.getByText(text, { exact: true }).boundingBox();
+      expect(box?.height, `${text} takes one line`).toBeLessThan(30);
+    }
 
     await agents.get('birch')?.stop();
     await card.getByText('unreachable', { exact: true }).waitFor();
     expect(await card.locator('.space dd').allTextContents()).toEqual([
       '10.244.2.0/24',
-      'fd00:244:0:2::/64',
+      'fd12:3456:789a:bc02::/64',
       expect.stringMatching(/^owns 10\.250\./),
     ]);
 
-    await page.getByRole('button', { name: 'fd00:244:0:1::2', exact: true }).click();
-    await page.locator('.details dd', { hasText: '1 of 2^53 or more in use' }).waitFor();
-    await page.locator('.members td', { hasText: 'fd00:244:0:2::/64' }).waitFor();
-    await page.getByRole('combobox', { name: 'Search' }).fill('fd00:244:0:1::/64');
+    await page.getByRole('button', { name: 'fd12:3456:789a:bc01::2', exact: true }).click();
+    await page.locator('.details dd', { hasText: 'open, 1 in use' }).waitFor();
+    await page.locator('.members td', { hasText: 'fd12:3456:789a:bc02::/64' }).waitFor();
+    await page.getByRole('combobox', { name: 'Search' }).fill('fd12:3456:789a:bc01::/64');
     await page.locator('#found button').first().click();
     await page.locator('.holders td', { hasText: 'web' }).waitFor();
+
+    await start(birch);
+    await until('the pool has the exclusion', () =>
+      alder.node.json('pool', 'set', 'default', 'exclude+=10.244.64.0/18'),
+    );
+    for (const line of ['10.244.64.0/24  excluded', '10.244.9.0/24  free']) {
+      await page.getByRole('combobox', { name: 'Search' }).fill(line.split(' ')[0] ?? '');
+      await page.keyboard.press('Enter');
+      await expect.poll(() => page.locator('.map output').textContent()).toBe(line);
+    }
     expect(errors).toEqual([]);
   });
 });

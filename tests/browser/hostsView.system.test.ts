@@ -106,6 +106,8 @@ describe.skipIf(requires({ binaries: ['chromium'] }))("the live map's host view"
   });
 
   it('lists the names of a durable=only pool', async () => {
+    await page.getByRole('combobox', { name: 'Search' }).fill('laptop');
+    await untilShown('#found button', /^laptop 10\.8\.0\.\d+, durable name$/);
     await search('laptop');
     await untilShown('.durable output', /^10\.8\.0\.\d+: laptop$/);
     await untilShown('.totals li', 'in use 1');
@@ -129,6 +131,12 @@ describe.skipIf(requires({ binaries: ['chromium'] }))("the live map's host view"
     await untilShown('.hosts h2', '3 hosts (1 unreachable), 8 containers');
     expect(await card('cedar').locator('li b').allTextContents()).toEqual(containers.cedar);
     expect(await card('cedar').textContent()).toContain('last seen with 4 containers');
+  });
+
+  it('finds the last known container of an unreachable host', async () => {
+    await page.getByRole('combobox', { name: 'Search' }).fill('grafana');
+    await untilShown('#found button', /^grafana 10\.244\..*, last seen on cedar$/);
+    await untilShown('#found p', 'Incomplete: cedar did not reply.');
   });
 
   it('puts the hosts with a fault first among 150', async () => {

@@ -2,9 +2,10 @@
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { Snapshot } from '../src/map/snapshot.ts';
 import type { Feed } from './feed/feed.ts';
+import { noListing } from './feed/listing.ts';
+import { type Moment, recordedMoment } from './feed/moments.ts';
 import { conflictsOf, forgottenMembers } from './hosts/conflicts.ts';
 import { HostsView } from './hosts/hostsView.tsx';
-import { noListing } from './hosts/listing.ts';
 import { useListing } from './hosts/useListing.ts';
 import { assignColours, type Colours } from './map/colours.ts';
 import { withReportedBlocks } from './map/reportedUsage.ts';
@@ -25,15 +26,17 @@ import { MapPanel } from './view/mapPanel.tsx';
 
 /** `tick` changes with each update of the feed, to force a render. */
 export function App({ feed }: { readonly feed: Feed; readonly tick: number }) {
-  const [atMs, setAtMs] = useState<number>();
-  const { now, usageReports } = feed;
+  const [chosenMoment, setChosenMoment] = useState<Moment>();
+  const { now, past, usageReports, connection } = feed;
+  const moment = recordedMoment(chosenMoment, feed.receivedStartMs, past.startMs);
+  const atMs = moment?.atMs;
   const snapshot = useMemo(() => (atMs === undefined ? now : feed.at(atMs)), [atMs, now, feed]);
   const { view, pool, choice, zoomTarget, onView, onPool, onChoose, onNavigate, onAddress } =
     useNavigation(snapshot);
   const isPast = atMs !== undefined;
   const scene = useScene(snapshot, pool, isPast ? undefined : usageReports);
   const needsListing = view === 'hosts' || scene === undefined || forgottenMembers(now).length > 0;
-  const listing = useListing(feed.isConnected && needsListing);
+  const listing = useListing(connection === 'open' && needsListing);
   const conflicts = conflictsOf(snapshot, isPast ? noListing : listing, pool);
   const colours = useColours(now, snapshot);
   const healths = Object.values(now.members).map(({ health }) => health);
@@ -64,10 +67,7 @@ export function App({ feed }: { readonly feed: Feed; readonly tick: number }) {
 
   return (
     <div class={isPast ? 'page past' : 'page'}>
-      <TopBar
-        {...{ snapshot, view, pool, onView, onPool, onNavigate }}
-        isConnected={feed.isConnected}
-      />
+      <TopBar {...{ snapshot, listing, connection, view, pool, onView, onPool, onNavigate }} />
       <MemberColours.Provider value={colours}>
         {mainArea()}
         <aside>
@@ -90,8 +90,8 @@ export function App({ feed }: { readonly feed: Feed; readonly tick: number }) {
           />
         </aside>
       </MemberColours.Provider>
-      <Timeline past={feed.past} nowMs={feed.nowMs} atMs={atMs} onSeek={setAtMs} />
-      <StaleBanner sinceMs={feed.staleSinceMs} />
+      <Timeline past={past} clock={() => feed.nowMs} moment={moment} onSeek={setChosenMoment} />
+      <StaleBanner sinceMs={feed.staleSinceMs} connection={connection} />
     </div>
   );
 }

@@ -19,6 +19,9 @@ import { parseReport } from './reports.ts';
 /** A recent transfer, and the time until which the map highlights it. */
 export type RecentTransfer = Transfer & { readonly untilMs: number };
 
+/** The state of the event stream. `refused`: the agent answers, but does not accept the token in the page's address. */
+export type Connection = 'open' | 'lost' | 'refused';
+
 /** How long a transfer is highlighted. */
 const highlightMs = 6000;
 /** A hidden tab closes its stream after this time, to spare the agent. */
@@ -34,7 +37,8 @@ export class Feed {
   #usageReports: ReadonlyMap<MemberId, UsageReport> = new Map();
   #clockOffsetMs = 0;
   #source: EventSource | undefined;
-  #isConnected = false;
+  #connection: Connection = 'lost';
+  #receivedStartMs = 0;
   #lastEventMs = 0;
   #stallTimer: ReturnType<typeof setTimeout> | undefined;
   #isNotifyScheduled = false;
@@ -79,14 +83,18 @@ export class Feed {
     return this.#usageReports;
   }
 
-  /** False while the agent does not answer. */
-  get isConnected(): boolean {
-    return this.#isConnected;
+  get connection(): Connection {
+    return this.#connection;
+  }
+
+  /** Where the history began when the agent last sent all of it. A restarted agent has none from before its start. */
+  get receivedStartMs(): number {
+    return this.#receivedStartMs;
   }
 
   /** The time of the last event on the agent's clock, if the agent has stopped answering since. */
   get staleSinceMs(): number | undefined {
-    return this.#isConnected || this.#lastEventMs === 0 ? undefined : this.#lastEventMs;
+    return this.#connection === 'open' || this.#lastEventMs === 0 ? undefined : this.#lastEventMs;
   }
 
   /** The current time on the agent's clock. */
@@ -112,7 +120,8 @@ export class Feed {
       this.#entries = [];
       this.#usageReports = new Map();
       this.#clockOffsetMs = past.nowMs - Date.now();
-      this.#isConnected = true;
+      this.#receivedStartMs = past.startMs;
+      this.#connection = 'open';
     });
     on<Change>('change', (change) => this.#applyChange(change));
     on<JournalEntry>('entry', (entry) => this.#entries.push(entry));
@@ -123,11 +132,25 @@ export class Feed {
       });
     });
     source.addEventListener('error', () => {
-      this.#isConnected = false;
+      this.#noteLoss();
       // EventSource stops reconnecting after a response that is not a stream, such as a proxy's error page.
-      if (source.readyState === EventSource.CLOSED) setTimeout(() => this.#reopen(), 3000);
-      this.#scheduleNotify();
+      if (source.readyState !== EventSource.CLOSED) return;
+      void this.#checkToken();
+      setTimeout(() => this.#reopen(), 3000);
     });
+  }
+
+  /** EventSource hides the status of a response, so this repeats the request for the page itself. */
+  async #checkToken(): Promise<void> {
+    const response = await fetch('./').catch(() => undefined);
+    if (response?.status !== 403 || this.#connection === 'open') return;
+    this.#connection = 'refused';
+    this.#scheduleNotify();
+  }
+
+  #noteLoss(): void {
+    if (this.#connection === 'open') this.#connection = 'lost';
+    this.#scheduleNotify();
   }
 
   #noteEvent(): void {
@@ -139,8 +162,7 @@ export class Feed {
   #watchForStall(): void {
     clearTimeout(this.#stallTimer);
     this.#stallTimer = setTimeout(() => {
-      this.#isConnected = false;
-      this.#scheduleNotify();
+      this.#noteLoss();
       this.#reopen();
     }, stallMs);
   }

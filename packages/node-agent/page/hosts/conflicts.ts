@@ -2,9 +2,9 @@
 import { prefixOf } from '@hedgerow/core/address';
 import type { Snapshot } from '../../src/map/snapshot.ts';
 import { withPrefixLength } from '../../src/support/addresses.ts';
+import type { Listing } from '../feed/listing.ts';
 import { nameOf } from '../text/names.ts';
 import type { Conflict } from '../types.ts';
-import type { Listing } from './listing.ts';
 
 /** The members that were forgotten, but are still connected. */
 export function forgottenMembers({ members }: Snapshot): readonly string[] {

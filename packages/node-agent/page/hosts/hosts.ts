@@ -3,8 +3,8 @@ import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { ClusterAddress, MissingMember } from '../../src/contract/clusterView.ts';
 import type { MemberRow, Snapshot } from '../../src/map/snapshot.ts';
 import { probeNetwork, shortContainerId, tunnelNetwork } from '../../src/support/holderNames.ts';
+import type { Listing } from '../feed/listing.ts';
 import { nameOf } from '../text/names.ts';
-import type { Listing } from './listing.ts';
 
 /** A container or a durable name, with all its addresses. */
 export interface Holder {

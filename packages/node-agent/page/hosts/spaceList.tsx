@@ -9,6 +9,7 @@ import {
 } from '../../src/map/hostSpace.ts';
 import { keyOf, type Snapshot } from '../../src/map/snapshot.ts';
 import type { UsageReport } from '../map/reportedUsage.ts';
+import { canFill } from '../text/prefixText.ts';
 import { type Host, isDown } from './hosts.ts';
 import type { PoolSpace } from './space.ts';
 
@@ -54,12 +55,16 @@ function Range({ range, block }: { readonly range: string; readonly block: Block
   return (
     <span class="range">
       <span>{range}</span>
-      {block && <small title="Addresses in use">{fullnessText(block)}</small>}
-      {block && block.usable > 0 && (
+      {block && <small title="Addresses in use">{countText(block)}</small>}
+      {block && block.usable > 0 && canFill(block.usable) && (
         <progress aria-label={`Usage of ${range}`} value={block.used} max={block.usable} />
       )}
     </span>
   );
+}
+
+function countText(block: BlockUse): string {
+  return canFill(block.usable) || block.closed ? fullnessText(block) : `${block.used} in use`;
 }
 
 /** The usage of a range. Undefined if it is unknown. */

@@ -2,7 +2,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { AddressPage } from '../../src/contract/clusterView.ts';
 import { fetchJson } from '../feed/fetchJson.ts';
-import { type Listing, listingOf, noListing } from './listing.ts';
+import { type Listing, listingOf, noListing } from '../feed/listing.ts';
 
 /** The pause between rounds grows with the cluster: on average, a page asks for at most 2 hosts and 200 rows a second. */
 const [minPauseMs, pauseMsPerHost, pauseMsPerRow] = [5000, 500, 5];

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { placeLabel } from './labels.ts';
+import { placeLabel, shortenName } from './labels.ts';
 
 const area = { x: 100, y: 100, width: 120, height: 120 };
 const label = { width: 50, height: 18 };
@@ -15,6 +15,18 @@ test('a label goes in the corner of its area, and moves right or down to avoid o
   expect(placeLabel(area, label, [])).toMatchObject({ x: 104, y: 104 });
   expect(placeLabel(area, label, grid.slice(0, 1))).toMatchObject({ x: 144, y: 104 });
   expect(placeLabel(area, label, grid.slice(0, 2))).toMatchObject({ x: 104, y: 144 });
+});
+
+test.each([
+  ['shop/db', 'shop/db'],
+  ['monitoring/grafana-0', 'grafana-0'],
+  ['shop/orders-7c9f8d-x4k2p', 'orders-7c9…'],
+  ['WWWWWWiiiiiiiiiiiiiiiiii', 'WWWWW…'],
+])('in 68 pixels, the name %s reads %s', (name, shown) => {
+  const ruler = {
+    measureText: (text: string) => ({ width: 6 * text.replaceAll('W', 'VV').length }),
+  };
+  expect(shortenName(ruler, name, 68)).toBe(shown);
 });
 
 test('whichever blocks are open, a label covers none, and is left out only for lack of room', () => {

@@ -1,4 +1,4 @@
-/** Finds room for a label, so that it hides no block. Pure. */
+/** Fits labels: finds room that hides no block, and shortens names. Pure. */
 import type { Size } from './camera.ts';
 import type { Rect } from './hilbert.ts';
 
@@ -18,6 +18,22 @@ export function placeLabel(area: Rect, label: Size, blocks: readonly Rect[]): Re
     if (x + label.width <= area.x + area.width) return { x, y, ...label };
   }
   return undefined;
+}
+
+/** Measures text in its current font, as a canvas does. */
+interface Ruler {
+  measureText(text: string): { readonly width: number };
+}
+
+/** The name, or as much of it as fits into `width` pixels. A pod's name loses its namespace first. */
+export function shortenName(ruler: Ruler, fullName: string, width: number): string {
+  const widthOf = (text: string): number => ruler.measureText(text).width;
+  if (widthOf(fullName) <= width) return fullName;
+  const name = fullName.slice(fullName.indexOf('/') + 1);
+  if (widthOf(name) <= width) return name;
+  let length = Math.max(1, Math.floor((name.length * width) / widthOf(name)));
+  while (length > 1 && widthOf(`${name.slice(0, length)}…`) > width) length -= 1;
+  return `${name.slice(0, length)}…`;
 }
 
 function overlaps(a: Rect, b: Rect): boolean {

@@ -9,7 +9,7 @@ import {
   selectableLength,
   zoomToRect,
 } from './camera.ts';
-import { areasAt, cellRects, isSpare, type Scene, sceneOf, sharesOf } from './scene.ts';
+import { areasAt, cellRects, type Scene, sceneOf, sharesOf, spareUseAt } from './scene.ts';
 
 const piece = (owner: string) => ({ owner, version: 1, disputed: false });
 const snapshot: Snapshot = {
@@ -50,8 +50,31 @@ test('in a pool of ranges, only the ranges are drawn, and the rest is spare', ()
   const ofRanges = sceneOf({ ...snapshot, pools, ranges }, 'default') as Scene;
   expect(ofRanges.rangeAreas?.map(({ prefix }) => formatPrefix(prefix))).toEqual(['10.0.0.0/26']);
   const places = ['10.0.0.0/26', '10.0.0.64/26', '10.0.128.0/26'].map(prefixOf);
-  expect(places.map((place) => isSpare(ofRanges, place))).toEqual([false, true, false]);
-  expect(places.some((place) => isSpare(scene, place))).toBe(false);
+  expect(places.map((place) => spareUseAt(ofRanges, place))).toEqual([
+    undefined,
+    'free',
+    undefined,
+  ]);
+  expect(places.flatMap((place) => spareUseAt(scene, place) ?? [])).toEqual([]);
+});
+
+test.each([
+  ['10.0.4.0/26', 'excluded'],
+  ['10.0.9.7/32', 'excluded'],
+  ['10.0.5.0/26', 'reserved'],
+  ['10.0.4.0/22', 'partly free'],
+  ['10.0.9.0/26', 'partly free'],
+  ['10.0.6.0/26', 'free'],
+])('in a pool of ranges with exclusions and a static area, %s is %s', (place, use) => {
+  const pool = {
+    prefix: '10.0.0.0/16',
+    blockLength: 26,
+    hasRanges: true,
+    excluded: ['10.0.4.0/24', '10.0.9.7/32'],
+    withheld: ['10.0.4.0/23'],
+  } as const;
+  const ofRanges = sceneOf({ ...snapshot, pools: { default: pool } }, 'default') as Scene;
+  expect(spareUseAt(ofRanges, prefixOf(place))).toBe(use);
 });
 
 test('areasAt returns the owned areas that overlap a prefix', () => {

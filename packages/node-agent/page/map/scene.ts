@@ -2,6 +2,8 @@
 import {
   bitsOf,
   comparePrefix,
+  covers,
+  mergePrefixes,
   overlaps,
   type Prefix,
   prefixOf,
@@ -47,6 +49,9 @@ export interface Scene {
   readonly areas: readonly Area[];
   /** In a pool with a range for each host: what is drawn instead of `areas`, in the same order. The rest is spare. */
   readonly rangeAreas?: readonly Area[];
+  /** The spare space that the pool excludes, and all spare blocks that are not free. */
+  readonly excluded: readonly Prefix[];
+  readonly withheld: readonly Prefix[];
   readonly blocks: readonly Block[];
   /** The addresses in use that other members reported. A total also covers blocks that did not fit into the report. */
   readonly reportedUse?: ReadonlyMap<MemberId, number>;
@@ -65,7 +70,10 @@ export function sceneOf(snapshot: Snapshot, name: string): Scene | undefined {
     const prefix = prefixOf(cidr);
     return [{ prefix, cidr, rect: rectOf(pool, prefix), use, isClosed, used, size, usable }];
   });
-  const scene = { name, pool, blockLength: poolInfo.blockLength, areas, blocks };
+  const excluded = mergePrefixes((poolInfo.excluded ?? []).map(prefixOf));
+  const withheld = (poolInfo.withheld ?? []).map(prefixOf);
+  const { blockLength } = poolInfo;
+  const scene = { name, pool, blockLength, areas, excluded, withheld, blocks };
   return poolInfo.hasRanges
     ? { ...scene, rangeAreas: rangeAreasOf(scene, snapshot.ranges) }
     : scene;
@@ -83,11 +91,21 @@ function rangeAreasOf({ name, pool, areas }: Scene, ranges: Snapshot['ranges']):
   });
 }
 
-/** True for a place in a pool of ranges that has no range, and no block that is known to be open or in hold-down. */
-export function isSpare({ rangeAreas, blocks }: Scene, place: Prefix): boolean {
-  if (rangeAreas === undefined) return false;
+/**
+ * What a spare place in a pool of ranges is. Undefined in other pools, and for a place with a range or with a block
+ * that is known to be open or in hold-down.
+ */
+export function spareUseAt(
+  { rangeAreas, excluded, withheld, blocks }: Scene,
+  place: Prefix,
+): 'excluded' | 'reserved' | 'partly free' | 'free' | undefined {
+  if (rangeAreas === undefined) return undefined;
   const taken = [...rangeAreas, ...blocks.filter(({ use }) => use !== 'reserve')];
-  return !taken.some(({ prefix }) => overlaps(prefix, place));
+  if (taken.some(({ prefix }) => overlaps(prefix, place))) return undefined;
+  if (excluded.some((prefix) => covers(prefix, place))) return 'excluded';
+  if (withheld.some((prefix) => covers(prefix, place))) return 'reserved';
+  const isPartly = [...excluded, ...withheld].some((prefix) => overlaps(prefix, place));
+  return isPartly ? 'partly free' : 'free';
 }
 
 function areasOf(pieces: Snapshot['pieces'], name: string, pool: Prefix): readonly Area[] {

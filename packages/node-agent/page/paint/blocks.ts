@@ -1,6 +1,7 @@
 /** Draws the usage of blocks and, when zoomed in, each address in the local node's blocks. */
 import { clipForCanvas, isVisible, mapToScreen } from '../map/camera.ts';
 import type { Rect } from '../map/hilbert.ts';
+import { shortenName } from '../map/labels.ts';
 import { type Block, cellRects, hasCells } from '../map/scene.ts';
 import { overlayColour } from './mapStyle.ts';
 import { belowLabel } from './names.ts';
@@ -144,5 +145,5 @@ function paintCellLabel(
   context.fillText(label, x + 5, y + 5, width - 10);
   if (width < minDetailPx.holder || holder === '') return;
   context.font = `400 11px ${font}`;
-  context.fillText(holder, x + 5, y + 21, width - 10);
+  context.fillText(shortenName(context, holder, width - 10), x + 5, y + 21);
 }

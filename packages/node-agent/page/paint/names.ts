@@ -2,8 +2,8 @@
 import { formatPrefix } from '@hedgerow/core/address';
 import { mapToScreen, type Size, screenToMap, sideLength } from '../map/camera.ts';
 import { prefixAt, type Rect, rectOf } from '../map/hilbert.ts';
-import { placeLabel } from '../map/labels.ts';
-import { areasAt, type Block, hasCells, isSpare } from '../map/scene.ts';
+import { placeLabel, shortenName } from '../map/labels.ts';
+import { areasAt, type Block, hasCells, spareUseAt } from '../map/scene.ts';
 import { usageText } from '../text/prefixText.ts';
 import { overlayColour } from './mapStyle.ts';
 import type { Picture, VisibleArea } from './picture.ts';
@@ -71,7 +71,7 @@ function paintName(
 ): boolean {
   const size = Math.min(15, 10 + Math.min(area.width, area.height) / 60);
   context.font = `600 ${size}px ${style.font}`;
-  const name = truncateToFit(context, nameOf(owner), area.width - 14);
+  const name = shortenName(context, nameOf(owner), area.width - 14);
   const label = { width: context.measureText(name).width + 8, height: size + 5 };
   const at = placeLabel(area, label, blocks);
   if (at === undefined) return false;
@@ -91,13 +91,6 @@ function clip({ x, y, width, height }: Rect, size: Size): Rect {
   return { x: left, y: top, width: right - left, height: Math.min(y + height, size.height) - top };
 }
 
-/** The text, or as much of it as there is room for. */
-function truncateToFit(context: CanvasRenderingContext2D, text: string, width: number): string {
-  if (context.measureText(text).width <= width) return text;
-  const charCount = Math.floor((text.length * width) / context.measureText(text).width) - 1;
-  return `${text.slice(0, Math.max(charCount, 1))}…`;
-}
-
 /** Labels visible blocks with prefix, owner and usage. Skips the open blocks that show their addresses. */
 function paintPrefixes(context: CanvasRenderingContext2D, picture: Picture, side: number): void {
   const { scene, frame, camera, size } = picture;
@@ -114,26 +107,30 @@ function paintPrefixes(context: CanvasRenderingContext2D, picture: Picture, side
       const at = mapToScreen(frame, camera, rectOf(scene.pool, block));
       const [area] = areasAt(scene, block);
       const use = blocksInUse.get(text);
-      const extraLines = [
-        ...(area === undefined
-          ? []
-          : [isSpare(scene, block) ? 'free' : picture.nameOf(area.owner)]),
-        ...(use === undefined ? [] : [usageText(use)]),
-      ];
-      paintLines(context, picture, at, [text, ...extraLines]);
+      paintLines(context, picture, at, {
+        prefix: text,
+        owner: area && (spareUseAt(scene, block) ?? picture.nameOf(area.owner)),
+        usage: use && usageText(use),
+      });
     }
   }
 }
 
-/** Draws lines of text, the first in bold. */
+/** Draws the label of a block. Only the name is shortened, because a cut prefix or count would be wrong. */
 function paintLines(
   context: CanvasRenderingContext2D,
   { style }: Picture,
   { x, y, width }: Rect,
-  lines: readonly string[],
+  {
+    prefix,
+    owner = '',
+    usage = '',
+  }: Record<'owner' | 'usage', string | undefined> & { prefix: string },
 ): void {
-  for (const [row, text] of lines.entries()) {
-    context.font = `${row === 0 ? 600 : 400} 12px ${style.font}`;
-    context.fillText(text, x + 10, y + 10 + 17 * row, width - 20);
-  }
+  const textWidth = width - 20;
+  context.font = `600 12px ${style.font}`;
+  context.fillText(prefix, x + 10, y + 10, textWidth);
+  context.font = `400 12px ${style.font}`;
+  context.fillText(shortenName(context, owner, textWidth), x + 10, y + 27);
+  context.fillText(usage, x + 10, y + 44, textWidth);
 }

@@ -37,13 +37,15 @@ function findVisibleAreas({ scene, frame, camera, size }: Picture): readonly Vis
   return visibleAreas;
 }
 
-/** Any host can get a spare range, so the pool's background has no owner's colour. */
+/** Any host can get a spare range, so the pool's background has no owner's colour. What is not free is darker. */
 function paintSpareSpace(
   context: CanvasRenderingContext2D,
-  { scene: { pool }, frame, camera, style }: Picture,
+  { scene: { pool, withheld }, frame, camera, style }: Picture,
 ): void {
   context.fillStyle = style.spare;
   fill(context, mapToScreen(frame, camera, rectOf(pool, pool)), 0);
+  context.fillStyle = overlayColour(0.25);
+  for (const prefix of withheld) fill(context, mapToScreen(frame, camera, rectOf(pool, prefix)), 0);
 }
 
 /**

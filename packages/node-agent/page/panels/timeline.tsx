@@ -2,31 +2,32 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { retentionMs } from '../../src/map/history.ts';
 import type { HistoryData } from '../../src/map/snapshot.ts';
+import { type Moment, momentAt, positionOf, sliderSteps } from '../feed/moments.ts';
 import { clockText } from '../text/names.ts';
 
 interface Props {
   readonly past: HistoryData;
-  readonly nowMs: number;
+  /** Reads the agent's clock. In a quiet cluster, the last render can be minutes ago. */
+  readonly clock: () => number;
   /** The moment that is shown; undefined for now. */
-  readonly atMs: number | undefined;
-  readonly onSeek: (atMs: number | undefined) => void;
+  readonly moment: Moment | undefined;
+  readonly onSeek: (moment: Moment | undefined) => void;
 }
 
 const minuteMs = 60_000;
 const minutes = retentionMs / minuteMs;
-/** The slider counts whole steps of 10 s. With fractions, rounding would keep it from reaching the present. */
-const sliderSteps = minutes * 6;
-const sliderStepMs = retentionMs / sliderSteps;
 /** The replay speed (one hour in 30 s), and the interval between its frames. */
 const [replaySpeed, stepMs] = [120, 80];
 
-export function Timeline({ past, nowMs, atMs, onSeek }: Props) {
+export function Timeline({ past, clock, moment, onSeek }: Props) {
   const [isPlaying, setPlaying] = useState(false);
-  const startMs = Math.max(past.startMs, nowMs - retentionMs);
+  const atMs = moment?.atMs;
+  const endMs = (): number => moment?.endMs ?? clock();
   const advanceReplay = useRef<() => void>(() => {});
   advanceReplay.current = () => {
-    const nextMs = (atMs ?? startMs) + stepMs * replaySpeed;
-    if (nextMs < nowMs) return onSeek(nextMs);
+    const nowMs = clock();
+    const nextMs = (atMs ?? Math.max(past.startMs, nowMs - retentionMs)) + stepMs * replaySpeed;
+    if (nextMs < nowMs) return onSeek({ atMs: nextMs, endMs: nowMs });
     onSeek(undefined);
     setPlaying(false);
   };
@@ -46,22 +47,17 @@ export function Timeline({ past, nowMs, atMs, onSeek }: Props) {
         {isPlaying ? '❚❚' : '▶'}
       </button>
       <div class="hour">
-        <Bars past={past} endMs={nowMs} />
+        <Bars past={past} endMs={endMs()} />
         <input
           type="range"
           aria-label="Time shown"
           aria-valuetext={atMs === undefined ? 'now' : clockText(atMs, true)}
           min={0}
           max={sliderSteps}
-          value={
-            atMs === undefined
-              ? sliderSteps
-              : sliderSteps - Math.ceil((nowMs - atMs) / sliderStepMs)
+          value={positionOf(moment)}
+          onInput={({ currentTarget }) =>
+            onSeek(momentAt(currentTarget.valueAsNumber, past.startMs, endMs()))
           }
-          onInput={({ currentTarget }) => {
-            const agoMs = (sliderSteps - currentTarget.valueAsNumber) * sliderStepMs;
-            onSeek(agoMs === 0 ? undefined : Math.max(startMs, nowMs - agoMs));
-          }}
         />
       </div>
       {atMs === undefined ? (

@@ -1,12 +1,15 @@
 /** The top bar: this node's name and state, the choice of view and pool, and the search. */
 import type { Snapshot } from '../../src/map/snapshot.ts';
+import type { Connection } from '../feed/feed.ts';
+import type { Listing } from '../feed/listing.ts';
 import type { SearchResult } from '../text/find.ts';
 import type { View } from '../types.ts';
 import { Search } from './search.tsx';
 
 interface Props {
   readonly snapshot: Snapshot;
-  readonly isConnected: boolean;
+  readonly listing: Listing;
+  readonly connection: Connection;
   readonly view: View;
   readonly onView: (view: View) => void;
   readonly pool: string;
@@ -19,15 +22,27 @@ const views = [
   ['addresses', 'Addresses'],
 ] as const;
 
+const outageTexts = { lost: 'agent unreachable', refused: 'link outdated' } as const;
+
 /** What the top bar says in place of `ready` while something needs an operator. */
 function alarmText({ duplicates, notices }: Snapshot): string | undefined {
   if (Object.keys(duplicates).length > 0) return 'duplicate address';
   return Object.values(notices).some(({ kind }) => kind === 'alarm') ? 'alarm' : undefined;
 }
 
-export function TopBar({ snapshot, isConnected, view, onView, pool, onPool, onNavigate }: Props) {
+export function TopBar({
+  snapshot,
+  listing,
+  connection,
+  view,
+  onView,
+  pool,
+  onPool,
+  onNavigate,
+}: Props) {
   const localMember = Object.values(snapshot.members).find(({ health }) => health === 'here');
-  const state = isConnected ? (localMember?.state ?? '') : 'agent unreachable';
+  const isConnected = connection === 'open';
+  const state = isConnected ? (localMember?.state ?? '') : outageTexts[connection];
   const alarm = state === 'ready' ? alarmText(snapshot) : undefined;
   const stateClass = alarm === undefined ? state : 'alarmed';
   const pools = Object.entries({ ...snapshot.pools, ...snapshot.durablePools });
@@ -65,7 +80,7 @@ export function TopBar({ snapshot, isConnected, view, onView, pool, onPool, onNa
           ))}
         </select>
       </label>
-      <Search snapshot={snapshot} onNavigate={onNavigate} />
+      <Search snapshot={snapshot} listing={listing} onNavigate={onNavigate} />
     </header>
   );
 }

@@ -8,7 +8,7 @@ import {
   prefixOf,
 } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
-import type { ClusterAddress } from '../../src/contract/clusterView.ts';
+import type { ClusterAddress, MissingMember } from '../../src/contract/clusterView.ts';
 import { type Snapshot, splitKey } from '../../src/map/snapshot.ts';
 import { matchesName, withPrefixLength } from '../../src/support/addresses.ts';
 import { nameOrId } from '../../src/support/text.ts';
@@ -18,6 +18,8 @@ import { nameOf } from './names.ts';
 export interface SearchResult {
   readonly title: string;
   readonly description: string;
+  /** True if the query names it in full, so that no later reply can be a better result. */
+  readonly isExact?: boolean;
   readonly member?: MemberId;
   readonly place?: { readonly pool: string; readonly prefix: Prefix };
 }
@@ -25,6 +27,14 @@ export interface SearchResult {
 /** What a search covers. The pools may be of either kind. */
 interface SearchScope extends Pick<Snapshot, 'members' | 'pieces'> {
   readonly pools: Snapshot['durablePools'];
+}
+
+/** The allocations of each host. Those of a `missing` host are its last known ones. */
+interface HostAllocations {
+  readonly hosts: ReadonlyMap<
+    MemberId,
+    { readonly addresses: readonly ClusterAddress[]; readonly missing?: MissingMember }
+  >;
 }
 
 /** The most results that the search lists. */
@@ -44,25 +54,32 @@ export function isExactMatch({ address, pod, container }: ClusterAddress, query:
   );
 }
 
-/** All results: an address or prefix, then members and containers, the best matches first. `allocations` may be on any node. */
+/** All results: an address or prefix, then members and containers, the best matches first. */
 export function find(
   text: string,
   snapshot: SearchScope,
-  allocations: readonly ClusterAddress[],
+  listing: HostAllocations,
 ): readonly SearchResult[] {
   const query = queryOf(text);
   if (query === '') return [];
-  const matches = [...findMembers(query, snapshot), ...findAllocations(query, allocations)];
-  return [...findPrefix(query, snapshot), ...matches.sort((a, b) => a.rank - b.rank)];
+  const matches = [...findMembers(query, snapshot), ...findAllocations(query, listing)];
+  const ranked = matches
+    .sort((a, b) => a.rank - b.rank)
+    .map(({ rank, ...result }) => ({ ...result, isExact: rank === ranks.exact }));
+  return [...findPrefix(query, snapshot), ...ranked];
 }
 
 /** A result with the quality of its match. */
 type Match = SearchResult & { readonly rank: number };
 
 /** A short query also occurs in many random ids, so a match in a name comes before those. */
+const ranks = { exact: 0, inName: 2, elsewhere: 4 } as const;
+/** Added to the rank of a last known container, because its replacement may run on another host. */
+const lastKnownPenalty = 1;
+
 function rankOf(isExact: boolean, name: string, query: string): number {
-  if (isExact) return 0;
-  return name.toLowerCase().includes(query) ? 1 : 2;
+  if (isExact) return ranks.exact;
+  return name.toLowerCase().includes(query) ? ranks.inName : ranks.elsewhere;
 }
 
 function findPrefix(query: string, scope: SearchScope): readonly SearchResult[] {
@@ -72,7 +89,7 @@ function findPrefix(query: string, scope: SearchScope): readonly SearchResult[] 
   const pool = Object.entries(scope.pools).find(([, { prefix }]) =>
     contains(prefixOf(prefix), parsed.value),
   );
-  if (pool === undefined) return [{ title: query, description: 'not in any pool' }];
+  if (pool === undefined) return [{ title: query, description: 'not in any pool', isExact: true }];
   const [name, { prefix }] = pool;
   const place = {
     pool: name,
@@ -83,7 +100,7 @@ function findPrefix(query: string, scope: SearchScope): readonly SearchResult[] 
       covers(prefixOf(splitKey(key).prefix), place.prefix),
     ) ?? [];
   const owner = piece ? `, ${nameOf(scope, piece.owner)}` : '';
-  return [{ title: query, description: `pool ${name}${owner}`, place }];
+  return [{ title: query, description: `pool ${name}${owner}`, isExact: true, place }];
 }
 
 function findMembers(query: string, { members }: Pick<Snapshot, 'members'>): readonly Match[] {
@@ -99,18 +116,31 @@ function findMembers(query: string, { members }: Pick<Snapshot, 'members'>): rea
     }));
 }
 
-function findAllocations(query: string, allocations: readonly ClusterAddress[]): readonly Match[] {
-  return allocations
-    .filter((report) => matchesName(report, query))
-    .map((row) => {
-      const { address, pool, container, pod, network, node, durable } = row;
-      const name = pod ?? (/^[0-9a-f]{12,}$/.test(container) ? '' : container);
-      const prefix = prefixOf(withPrefixLength(address));
-      return {
-        title: pod ?? container,
-        description: `${address}, ${durable ? 'durable name' : network}, ${nameOrId(node)}`,
-        place: { pool, prefix },
-        rank: rankOf(isExactMatch(row, query), name, query),
-      };
-    });
+function findAllocations(query: string, { hosts }: HostAllocations): readonly Match[] {
+  return [...hosts.values()].flatMap(({ addresses, missing }) =>
+    addresses
+      .filter((row) => matchesName(row, query))
+      .map((row) => allocationMatch(query, row, missing !== undefined)),
+  );
+}
+
+function allocationMatch(query: string, row: ClusterAddress, isLastKnown: boolean): Match {
+  const { address, pool, container, pod } = row;
+  const name = pod ?? (/^[0-9a-f]{12,}$/.test(container) ? '' : container);
+  return {
+    title: pod ?? container,
+    description: allocationText(row, isLastKnown),
+    place: { pool, prefix: prefixOf(withPrefixLength(address)) },
+    rank: rankOf(isExactMatch(row, query), name, query) + (isLastKnown ? lastKnownPenalty : 0),
+  };
+}
+
+function allocationText(
+  { address, container, network, node, durable }: ClusterAddress,
+  isLastKnown: boolean,
+): string {
+  // Only a name of a `durable=only` pool has no container. It has no host either: `node` merely reported it.
+  if (durable && container === '') return `${address}, durable name`;
+  const host = isLastKnown ? `last seen on ${nameOrId(node)}` : nameOrId(node);
+  return `${address}, ${durable ? 'durable name' : network}, ${host}`;
 }

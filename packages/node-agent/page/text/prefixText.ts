@@ -2,8 +2,8 @@
 import { bitsOf, covers, formatAddress, formatPrefix, type Prefix } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { Snapshot } from '../../src/map/snapshot.ts';
-import { formatCount } from '../../src/support/text.ts';
-import { areasAt, type Block, isSpare, type Scene } from '../map/scene.ts';
+import { plural } from '../../src/support/text.ts';
+import { areasAt, type Block, type Scene, spareUseAt } from '../map/scene.ts';
 import { nameOf } from './names.ts';
 
 /** Formats a prefix, and omits the length for a single address. */
@@ -21,11 +21,17 @@ export function blockAt({ blocks }: Scene, place: Prefix): Block | undefined {
   return blocks.find(({ prefix }) => covers(prefix, place));
 }
 
+/** True if a number of addresses is worth showing as a capacity. No host fills more, such as an IPv6 /64. */
+export function canFill(usable: number): boolean {
+  return usable <= 2 ** 32;
+}
+
 /** How a block is used. */
 export function usageText({ use, isClosed, used, usable }: Block): string {
   if (use === 'reserve') return 'in reserve';
   if (use === 'resting') return 'in hold-down';
-  return `${isClosed ? 'closed' : 'open'}, ${used} of ${formatCount(usable)} in use`;
+  const count = canFill(usable) ? `${used} of ${usable}` : used;
+  return `${isClosed ? 'closed' : 'open'}, ${count} in use`;
 }
 
 /** `40 of 192 addresses in use, in 3 blocks`, or '' if none of the blocks is open. */
@@ -34,7 +40,8 @@ export function totalUsageText(blocks: readonly Block[]): string {
   if (inUse.length === 0) return '';
   const used = inUse.reduce((sum, block) => sum + block.used, 0);
   const usable = inUse.reduce((sum, block) => sum + block.usable, 0);
-  return `${used} of ${formatCount(usable)} addresses in use, in ${inUse.length} ${inUse.length === 1 ? 'block' : 'blocks'}`;
+  const count = canFill(usable) ? `${used} of ${usable} addresses` : plural(used, 'address');
+  return `${count} in use, in ${plural(inUse.length, 'block')}`;
 }
 
 /** The blocks inside a place. */
@@ -44,7 +51,8 @@ export function blocksIn({ blocks }: Scene, place: Prefix): readonly Block[] {
 
 /** Describes a prefix in one line, such as `10.244.3.0/26 alder open, 12 of 64 in use`. */
 export function describePlace(scene: Scene, snapshot: Snapshot, place: Prefix): string {
-  if (isSpare(scene, place)) return `${prefixText(place)}  free`;
+  const spareUse = spareUseAt(scene, place);
+  if (spareUse !== undefined) return `${prefixText(place)}  ${spareUse}`;
   const owners = ownersAt(scene, place);
   const names = owners.slice(0, 3).map((owner) => nameOf(snapshot, owner));
   if (owners.length > names.length) names.push(`${owners.length - names.length} more`);

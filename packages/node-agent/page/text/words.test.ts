@@ -1,6 +1,8 @@
 import { prefixOf } from '@hedgerow/core/address';
 import { expect, test } from 'vitest';
-import type { Snapshot } from '../../src/map/snapshot.ts';
+import type { ClusterAddress } from '../../src/contract/clusterView.ts';
+import type { MapAddressPage, Snapshot } from '../../src/map/snapshot.ts';
+import { listingOf, noListing } from '../feed/listing.ts';
 import { type Scene, sceneOf } from '../map/scene.ts';
 import { find } from './find.ts';
 import { clockText, nameOf, percentText } from './names.ts';
@@ -38,13 +40,39 @@ test.each([
   expect(describePlace(scene, snapshot, prefixOf(place))).toBe(text);
 });
 
+test.each([
+  ['fd00::/64', 'fd00::/64  alder  open, 3 in use'],
+  ['fd00::/56', 'fd00::/56  alder  3 addresses in use, in 1 block'],
+])('the map gives no capacity for %s', (place, text) => {
+  const size = Number.MAX_SAFE_INTEGER;
+  const six: Snapshot = {
+    ...snapshot,
+    pools: { six: { prefix: 'fd00::/56', blockLength: 64 } },
+    pieces: { 'six fd00::/56': piece('12D3KooWAMQhb') },
+    blocks: { 'six fd00::/64': { use: 'committed', used: 3, size, usable: size - 2 } },
+  };
+  expect(describePlace(sceneOf(six, 'six') as Scene, six, prefixOf(place))).toBe(text);
+});
+
+const web: ClusterAddress = {
+  address: '10.0.0.9',
+  pool: 'default',
+  block: '10.0.0.0/26',
+  network: 'pods',
+  container: 'web-1',
+  interface: 'eth0',
+  node: { member: 'a', name: 'alder' },
+};
+
+function search(text: string, page: Partial<MapAddressPage> = {}) {
+  return find(text, snapshot, listingOf([{ addresses: [web], missing: [], ...page }], noListing));
+}
+
+function titles(text: string, page?: Partial<MapAddressPage>): readonly string[] {
+  return search(text, page).map(({ title, description }) => `${title}: ${description}`);
+}
+
 test('a search finds addresses, prefixes, members and containers', () => {
-  const web = { address: '10.0.0.9', pool: 'default', block: '10.0.0.0/26', network: 'pods' };
-  const held = [
-    { ...web, container: 'web-1', interface: 'eth0', node: { member: 'a', name: 'alder' } },
-  ];
-  const titles = (text: string) =>
-    find(text, snapshot, held).map(({ title, description }) => `${title}: ${description}`);
   expect(titles('10.0.0.9')).toEqual([
     '10.0.0.9: pool default, alder',
     'web-1: 10.0.0.9, pods, alder',
@@ -55,6 +83,37 @@ test('a search finds addresses, prefixes, members and containers', () => {
   expect(titles('ALD')).toEqual(['alder: host']);
   expect(titles('web')).toEqual(['web-1: 10.0.0.9, pods, alder']);
   expect(titles(' ')).toEqual([]);
+});
+
+test('a search names the host of a durable name, unless its pool has durable=only', () => {
+  const addresses: ClusterAddress[] = [
+    { ...web, pod: 'vm-1', durable: true },
+    { ...web, pod: 'vm-2', durable: true, address: '10.8.0.2', container: '' },
+  ];
+  expect(titles('vm', { addresses })).toEqual([
+    'vm-1: 10.0.0.9, durable name, alder',
+    'vm-2: 10.8.0.2, durable name',
+  ]);
+});
+
+test('a search lists the last known containers of a dead host, after their replacements', () => {
+  const node = { member: 'b', name: 'birch' };
+  const old = { ...web, address: '10.0.128.2', node };
+  const page = {
+    missing: [{ ...node, reason: 'unreachable' as const }],
+    lastKnown: [old, { ...old, address: '10.0.128.3', container: 'db' }],
+  };
+  expect(titles('web-1', page)).toEqual([
+    'web-1: 10.0.0.9, pods, alder',
+    'web-1: 10.0.128.2, pods, last seen on birch',
+  ]);
+  expect(search('web-1', page).map(({ isExact }) => isExact)).toEqual([true, false]);
+});
+
+test('only a whole address or name is an exact result, which no later reply can displace', () => {
+  const isExact = (text: string) => search(text)[0]?.isExact;
+  expect(['10.0.0.9', 'alder', 'web-1'].map(isExact)).toEqual([true, true, true]);
+  expect(['ald', 'web', 'mq'].map(isExact)).toEqual([false, false, false]);
 });
 
 test('the map formats percentages, unknown members and times for reading', () => {

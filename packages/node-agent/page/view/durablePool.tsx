@@ -3,9 +3,9 @@ import { useMemo } from 'preact/hooks';
 import type { ClusterAddress } from '../../src/contract/clusterView.ts';
 import { staleDurableNamesText } from '../../src/member/wording/clusterTexts.ts';
 import { plural } from '../../src/support/text.ts';
+import type { Listing } from '../feed/listing.ts';
 import { HolderList } from '../hosts/holderList.tsx';
 import { holdersOf } from '../hosts/hosts.ts';
-import type { Listing } from '../hosts/listing.ts';
 import { prefixText } from '../text/prefixText.ts';
 import type { MapSelection } from '../types.ts';
 

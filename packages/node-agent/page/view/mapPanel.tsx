@@ -32,21 +32,6 @@ export function MapPanel(props: MapProps) {
       >
         <canvas ref={canvas} />
       </div>
-      <div class="tools">
-        <button type="button" title="Zoom in (+)" onClick={() => view.current?.zoomBy(2)}>
-          +
-        </button>
-        <button type="button" title="Zoom out (-)" onClick={() => view.current?.zoomBy(0.5)}>
-          −
-        </button>
-        <button
-          type="button"
-          title="Show the whole pool (0)"
-          onClick={() => view.current?.resetZoom()}
-        >
-          ⤢
-        </button>
-      </div>
       <footer>
         <output aria-live="polite">
           {statusText || `${scene.name}  /${scene.pool.length} in blocks of /${scene.blockLength}`}
@@ -56,6 +41,21 @@ export function MapPanel(props: MapProps) {
           </span>
         </output>
         <Legend />
+        <div class="tools">
+          <button type="button" title="Zoom in (+)" onClick={() => view.current?.zoomBy(2)}>
+            +
+          </button>
+          <button type="button" title="Zoom out (-)" onClick={() => view.current?.zoomBy(0.5)}>
+            −
+          </button>
+          <button
+            type="button"
+            title="Show the whole pool (0)"
+            onClick={() => view.current?.resetZoom()}
+          >
+            ⤢
+          </button>
+        </div>
       </footer>
     </main>
   );

@@ -39,6 +39,6 @@ it('in a large cluster, the map does not poll hosts in the background for their 
   expect(await knownAfter(17, [reply(web)])).toEqual([]);
 });
 
-it('a search by name returns no last known containers', async () => {
-  expect(await knownAfter(3, [reply(web)], 'web')).toBeUndefined();
+it('a search by name also returns the last known containers', async () => {
+  expect(await knownAfter(3, [reply(web)], 'web')).toEqual([web]);
 });

@@ -28,13 +28,13 @@ export class LastKnownAllocations {
     this.#agent = agent;
   }
 
-  /** Like `listClusterAddresses`. A search by name returns only current allocations. */
+  /** Like `listClusterAddresses`. `lastKnown` ignores `name`, so that the page can tell a host without a match from an unknown one. */
   async list(
     query: Parameters<AllocationSource['listClusterAddresses']>[0],
   ): Promise<Result<MapAddressPage>> {
     const page = await this.#agent.listClusterAddresses(query);
-    if (!page.ok || query?.name) return page;
-    this.#remember(page.value);
+    if (!page.ok) return page;
+    if (!query?.name) this.#remember(page.value);
     const lastKnown = page.value.missing.flatMap(({ member, stale }) =>
       stale ? [] : [...(this.#rows.get(member)?.values() ?? [])],
     );

@@ -20,6 +20,7 @@ function startAgent() {
       return testAgent.status();
     },
     members: testAgent.members,
+    pools: testAgent.pools,
     planRemoval: testAgent.planRemoval,
     map: () => {
       asked.map += 1;

@@ -16,7 +16,7 @@ import { type MapTables, mapTables, statusTables } from './takeSnapshot.ts';
 /** The methods of an agent that the recorder uses. */
 export type RecordedAgent = Pick<
   AgentHandle,
-  'status' | 'map' | 'members' | 'planRemoval' | 'on' | 'off'
+  'status' | 'map' | 'pools' | 'members' | 'planRemoval' | 'on' | 'off'
 >;
 
 /** How often to sample, and the fraction of one CPU that sampling may use. */
@@ -40,6 +40,7 @@ export class HistoryRecorder {
   readonly #history: History;
   readonly #listeners = new Set<(change: Change) => void>();
   #isMapStale = false;
+  #migrations: Status['migrations'];
   #lastSampleAtMs = 0;
   #sampleCpuMs = 0;
   #timer: NodeJS.Timeout | undefined;
@@ -48,10 +49,11 @@ export class HistoryRecorder {
   constructor(agent: RecordedAgent, isKeyStored: () => boolean = () => false) {
     this.#isKeyStored = isKeyStored;
     this.#agent = agent;
-    const initialSnapshot = { ...mapTables(agent.map()), ...this.#status() };
+    const initialSnapshot = { ...this.#map(), ...this.#status(agent.status()) };
     this.#history = new History({ start: initialSnapshot, startMs: Date.now(), changes: [] });
     agent.on('ownership', this.#onChange);
     agent.on('members', this.#onChange);
+    agent.on('pools', this.#onChange);
     this.#scheduleSample();
   }
 
@@ -81,6 +83,7 @@ export class HistoryRecorder {
     clearTimeout(this.#timer);
     this.#agent.off('ownership', this.#onChange);
     this.#agent.off('members', this.#onChange);
+    this.#agent.off('pools', this.#onChange);
   }
 
   readonly #onChange = (): void => {
@@ -110,11 +113,16 @@ export class HistoryRecorder {
   #takeSample(): void {
     const before = process.cpuUsage();
     const { now } = this.#history;
-    const next = { ...now, ...this.#status() };
-    // The ranges of peers are their pins, and no event reports a change of those.
-    const isMapStale = this.#isMapStale || !isDeepStrictEqual(next.pins, now.pins);
+    const status = this.#agent.status();
+    const next = { ...now, ...this.#status(status) };
+    // The ranges of peers are their pins, and a migration fences blocks. No event reports a change of those.
+    const isMapStale =
+      this.#isMapStale ||
+      !isDeepStrictEqual(next.pins, now.pins) ||
+      !isDeepStrictEqual(status.migrations, this.#migrations);
+    this.#migrations = status.migrations;
     this.#isMapStale = false;
-    const change = diffSnapshots(now, { ...next, ...(isMapStale && mapTables(this.#agent.map())) });
+    const change = diffSnapshots(now, { ...next, ...(isMapStale && this.#map()) });
     if (change !== undefined) {
       const atMs = Math.max(Date.now(), this.#history.past.changes.at(-1)?.atMs ?? 0);
       this.#history.add({ atMs, ...change });
@@ -127,8 +135,11 @@ export class HistoryRecorder {
     this.#sampleCpuMs = (user + system) / 1000;
   }
 
-  #status(): Omit<Snapshot, keyof MapTables> {
-    const status = this.#agent.status();
+  #map(): MapTables {
+    return mapTables(this.#agent.map(), this.#agent.pools());
+  }
+
+  #status(status: Status): Omit<Snapshot, keyof MapTables> {
     const members = this.#agent.members();
     const recovery = adaptStepsToEnv(process.env, this.#recoverySteps(status, members), status);
     return statusTables({ ...status, recovery }, members, Date.now());

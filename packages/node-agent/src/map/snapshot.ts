@@ -1,5 +1,6 @@
 /** The live map's data for one moment. It consists of tables of rows, so a change can be sent as a few rows. */
 
+import type { Cidr } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { Role } from '@hedgerow/core/internal/entries';
 import type { AddressPage, ClusterAddress } from '../contract/clusterView.ts';
@@ -23,7 +24,7 @@ export type Rows<Row> = Readonly<Record<string, Row>>;
 /** The state of the cluster at one moment, as the live map shows it. */
 export interface Snapshot {
   /** The pools, by name. */
-  readonly pools: Rows<Pick<PoolMap, 'prefix' | 'blockLength'> & { readonly hasRanges?: true }>;
+  readonly pools: Rows<PoolRow>;
   /** The ranges of each host and peer, by `keyOf` pool and member. */
   readonly ranges: Rows<HostRanges>;
   /** The pools with `durable=only`, by name. They have no blocks and no owners. */
@@ -40,6 +41,14 @@ export interface Snapshot {
   readonly duplicates: Rows<{ readonly pool: string }>;
   /** Conditions that an operator should look at. A notice keeps its key when its message changes. */
   readonly notices: Rows<NoticeRow>;
+}
+
+/** A pool with blocks. Only one with a range for each host has the optional fields. */
+export interface PoolRow extends Pick<PoolMap, 'prefix' | 'blockLength'> {
+  readonly hasRanges?: true;
+  readonly excluded?: readonly Cidr[];
+  /** The blocks that are neither a range nor free for one, such as excluded, static and fenced ones. */
+  readonly withheld?: readonly Cidr[];
 }
 
 /** The pins of one member. Only those of a forgotten member have a `command` that ends them. */

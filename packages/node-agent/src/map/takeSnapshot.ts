@@ -1,30 +1,34 @@
 /** Makes a snapshot of what an agent reports. Pure. */
 
+import { formatPrefix, prefixOf, subtract } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { diagnosticKey, riskOf, warningText } from '@hedgerow/core/internal/diagnostics';
 import type { MemberReport } from '../contract/members.ts';
-import type { MapReport, PeerStatus, Status } from '../contract/status.ts';
+import type { PoolReport } from '../contract/pools.ts';
+import type { MapReport, PeerStatus, PoolMap, Status } from '../contract/status.ts';
 import { explainWaiting, waitingText } from '../member/wording/conditions.ts';
 import { knownDuplicates } from '../member/wording/duplicates.ts';
 import { noticesOf } from '../member/wording/notices.ts';
 import { hostAddress } from '../support/outage.ts';
 import { rangesByHost } from './hostSpace.ts';
-import { keyOf, type MemberRow, type NoticeRow, type Rows, type Snapshot } from './snapshot.ts';
+import {
+  keyOf,
+  type MemberRow,
+  type NoticeRow,
+  type PoolRow,
+  type Rows,
+  type Snapshot,
+} from './snapshot.ts';
 
 const minuteMs = 60_000;
 
-/** The tables that change only with ownership, announcements or pins. */
+/** The tables that change only with ownership, announcements, pools, pins or fences. */
 export type MapTables = Pick<Snapshot, 'pools' | 'pieces' | 'ranges'>;
 
-/** The tables derived from the map report. */
-export function mapTables({ pools }: MapReport): MapTables {
+/** The tables derived from the map report and the pools' settings. */
+export function mapTables({ pools }: MapReport, settings: readonly PoolReport[]): MapTables {
   return {
-    pools: Object.fromEntries(
-      pools.map(({ name, prefix, blockLength, ranges }) => [
-        name,
-        { prefix, blockLength, ...(ranges && { hasRanges: true }) },
-      ]),
-    ),
+    pools: Object.fromEntries(pools.map((pool) => [pool.name, poolRow(pool, settings)])),
     ranges: Object.fromEntries(
       pools.flatMap((pool) =>
         [...rangesByHost(pool)].map(([member, ranges]) => [keyOf(pool.name, member), ranges]),
@@ -35,6 +39,21 @@ export function mapTables({ pools }: MapReport): MapTables {
         pieces.map(({ prefix, ...piece }) => [keyOf(name, prefix), piece]),
       ),
     ),
+  };
+}
+
+function poolRow(
+  { name, prefix, blockLength, ranges, unassigned = [] }: PoolMap,
+  settings: readonly PoolReport[],
+): PoolRow {
+  if (ranges === undefined) return { prefix, blockLength };
+  const takenOrFree = [...ranges.map((range) => range.prefix), ...unassigned];
+  return {
+    prefix,
+    blockLength,
+    hasRanges: true,
+    excluded: settings.find((pool) => pool.name === name)?.exclude ?? [],
+    withheld: subtract(prefixOf(prefix), takenOrFree.map(prefixOf)).map(formatPrefix),
   };
 }
 
