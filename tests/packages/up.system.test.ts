@@ -374,6 +374,8 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
       await birch.sh(`test -e ${conflist}; docker network ls; podman network ls`),
     ).not.toContain('hedgerow');
     expect(await cedar.sh('ls /etc/hedgerow')).toBe('config.yaml');
+    // `down` keeps this link, because the user's own network calls the plugin.
+    await alder.sh('rm /opt/cni/bin/bridge');
     expect(await alder.sh(snapshot)).toBe(bare);
     expect(
       await alder.sh('test -s /var/lib/hedgerow/down-*/authority.key; hedgerow down'),

@@ -12,7 +12,7 @@ const pool = { name: 'default', prefix: '10.32.0.0/25', blockLength: 29, subnet:
 function namedRangeRefused(sim: Simulator): string | undefined {
   let requests = 0;
   const counts = (parcel: Parcel): void => {
-    if ('message' in parcel && parcel.message.type === 'request') requests += 1;
+    if ('message' in parcel && ['request', 'handOut'].includes(parcel.message.type)) requests += 1;
   };
   const cluster = startCluster(sim, 1, 3, { pools: [pool], counts });
   const [range] = nodeAt(cluster, 0).state?.blocks.values() ?? [];
@@ -26,6 +26,19 @@ function namedRangeRefused(sim: Simulator): string | undefined {
   wait(cluster, 10 * minute);
   if (requests === 0) return 'the situation does not come about: the host requests nothing';
   return requests > 30 ? `the host requests the range ${requests} times in 10 minutes` : undefined;
+}
+
+/** A fourth host joins while the pool is disabled, and so has no range. */
+function rangeInDisabledPool(sim: Simulator): string | undefined {
+  const cluster = startCluster(sim, 1, 3, { pools: [pool] });
+  const change = cluster.replicas.change('default', { disabled: true });
+  nodeAt(cluster, 0).take({ type: 'membership', entries: [change] });
+  wait(cluster, minute);
+  const host = cluster.addNode(nodeAt(cluster, 0));
+  host.start();
+  wait(cluster, minute);
+  if (host.state?.booted !== true) return 'the situation does not come about: the host is starting';
+  return host.state.freeRangeSearches.size > 0 ? 'the host searches for a range' : undefined;
 }
 
 /** One host names a wholly static block, and allocates from it. Another names a block whose lower half stays static. */
@@ -134,6 +147,7 @@ function rangeAfterNewMachineId(sim: Simulator): string | undefined {
 
 export const hostRangeSituations = {
   namedRangeRefused,
+  rangeInDisabledPool,
   namedStaticRanges,
   namedRangeWithheld,
   rangeCannotOpen,

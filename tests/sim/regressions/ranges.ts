@@ -270,4 +270,24 @@ export const ranges: readonly Regression[] = [
     ),
     test: ['../../../tests/agents/reinstalledPeer.slow.test.ts', 'founds no second cluster'],
   },
+  {
+    ...mutant(
+      'refusedRangeAsksGuardians',
+      'a host asks all guardians for its named range, although the owner answers each request',
+      'cluster/requests/requests.ts',
+      '!wasAnswered && waitedMs >= limitMs',
+      'waitedMs >= limitMs',
+    ),
+    situation: 'namedRangeRefused',
+  },
+  {
+    ...mutant(
+      'disabledPoolSearched',
+      'a host without a range keeps searching for one in a disabled pool',
+      'cluster/requests/freeRanges.ts',
+      '  if (pool.disabled) return undefined;\n',
+      '',
+    ),
+    situation: 'rangeInDisabledPool',
+  },
 ];

@@ -393,9 +393,6 @@ export const recovery: readonly Regression[] = [
         replace: '',
       },
     ],
-    test: [
-      'cluster/blocks/reopenRanges.test.ts',
-      'if it left the run directory before its loss was accepted',
-    ],
+    test: ['cluster/blocks/reopenRanges.test.ts', 'an ordinary block that left the run directory'],
   },
 ];

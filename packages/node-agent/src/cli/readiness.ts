@@ -33,7 +33,7 @@ export async function waitUntilReady(
     const answer = await callAgent(runDir, 'GET /v1/status');
     const ready = answer.ok ? checkReady(answer.value, unlessStuck) : answer;
     if (ready.ok) return ok(true);
-    if (!['agent-down', 'not-ready'].includes(ready.error.code)) return ready;
+    if (!['agent', 'agent-down', 'not-ready'].includes(ready.error.code)) return ready;
     why = ready.error.message;
     const waitResult = await onWait?.(ready.error);
     return waitResult?.ok === false ? waitResult : ok(false);

@@ -85,6 +85,7 @@ interface RangeNeed {
 function rangeNeed(turn: Turn, pool: Pool): RangeNeed | undefined {
   const { state, env } = turn;
   if (!takesRanges(state, pool) || !mayOpenBlocks(state)) return undefined;
+  if (pool.disabled) return undefined;
   const request = state.wanted.has(pool.name) ? state.waitingRequests.get(pool.name) : undefined;
   const isWaiting = request !== undefined && env.nowMs - request.atMs < requestLifetimeMs;
   if (!isWaiting && !lacksRange(state, pool)) return undefined;

@@ -63,23 +63,31 @@ export function onAddressRequested(turn: Turn, name: string, address: Cidr): voi
   const request: AddressRequest = isRepeat
     ? existing
     : { pool: name, block, owner, sinceMs: env.nowMs, atMs: env.nowMs };
+  // A named range is requested after long pauses, during which an owner that has answered has nothing to say.
+  const wasAnswered =
+    request.repeatAtMs !== undefined && (request.ofOwner?.atMs ?? -1) >= request.atMs;
   request.atMs = env.nowMs;
   requests.set(key, request);
   // Request a sticky address only once from here, because the names module repeats that request.
   if (!isRepeat || !isStickyAwaited(state, name, block)) acquireBlock(turn, pool, block, true);
   if (whyCannotOpenBlock(turn, pool, block) === undefined)
-    askGuardiansIfUnanswered(turn, pool, request);
+    askGuardiansIfUnanswered(turn, pool, request, wasAnswered);
   request.obstacle = obstacleOf(turn, pool, request);
 }
 
-function askGuardiansIfUnanswered(turn: Turn, pool: Pool, request: AddressRequest): void {
+function askGuardiansIfUnanswered(
+  turn: Turn,
+  pool: Pool,
+  request: AddressRequest,
+  wasAnswered: boolean,
+): void {
   const { state, env } = turn;
   const { owner, block } = request;
   if (owner === undefined || owner === state.member) return;
   if (whyNotAcceptingGrants(turn) !== undefined) return;
   const waitedMs = Math.min(env.nowMs - request.sinceMs, silentMs(turn, owner));
   const limitMs = isStickyAwaited(state, pool.name, block) ? stickyOwnerTimeoutMs : ownerTimeoutMs;
-  request.isUnanswered = waitedMs >= limitMs || !seemsAlive(turn, owner);
+  request.isUnanswered = (!wasAnswered && waitedMs >= limitMs) || !seemsAlive(turn, owner);
   if (!request.isUnanswered) return;
   const refusal = requestFromGuardians(turn, pool, block, owner);
   if (refusal !== undefined) recordGuardianRefusal(request, { ...refusal, atMs: env.nowMs });
