@@ -55,13 +55,13 @@ it.skipIf(requires(needs))(
     await until('the tunnels are counted apart from the containers', () =>
       alder.type('hedgerow status | grep "2 addresses in use, and 2 for the tunnel"'),
     );
-    // The bridge has its gateway now, so the plugin excludes the other blocks.
+    // The bridge has its gateway now, so the plugin refuses the other blocks.
     const refused = await alder.type(
       `export CNI_ARGS=IP=10.22.1.2; ! ${call('ADD', 'hedgerow-ipam')}`,
     );
     expect(JSON.parse(refused.stdout)).toMatchObject({
       code: 103,
-      details: expect.stringContaining('exclu'),
+      details: expect.stringContaining('outside 10.22.0.0/24'),
     });
     const onlyOtherBlocks = `sed 's|"routes"|"exclude": ["10.22.0.0/24"], &|' ${file}`;
     const full = await alder.type(`! ${call('ADD', 'hedgerow-ipam', onlyOtherBlocks)}`);
