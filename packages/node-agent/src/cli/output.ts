@@ -79,9 +79,9 @@ export function rejoinSplitTokens(args: readonly string[]): readonly string[] {
 
 /** The refusal of a step that needs a confirmation, if nobody can be asked. */
 export const noTerminalRefusal: Result<never> = refuse(
-      'usage',
-      'Cannot ask for confirmation: standard input is not a terminal. Add --yes to confirm. Nothing was changed.',
-    );
+  'usage',
+  'Cannot ask for confirmation: standard input is not a terminal. Add --yes to confirm. Nothing was changed.',
+);
 
 /** Makes the operator type a word before an irreversible step. Refusals: `usage` without a terminal, `not-confirmed`. */
 export async function confirm(io: Io, word: string): Promise<Result<void>> {
