@@ -1,11 +1,12 @@
 /** Collects from a running node what `unavailablePrefixes` needs. */
 
-import { formatPrefix, type Prefix } from '@hedgerow/core/address';
+import { formatPrefix, type Prefix, subtract } from '@hedgerow/core/address';
 import type { NodeState } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { MemberBody } from '@hedgerow/core/internal/entries';
 import type { Holding } from '@hedgerow/core/internal/estate';
 import type { Pool } from '@hedgerow/core/internal/pool';
+import { hostPrefix } from '../../support/addresses.ts';
 import { announcedAddressesInPool } from '../machine/poolAddresses.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { machinePools } from '../runtime/poolKinds.ts';
@@ -48,12 +49,14 @@ export function unavailableOnNode(sources: PoolSources, pool: Pool): readonly Un
       isClosed: quarantined || isBlockClosed(shell.state, holding),
     }));
   // Withhold the host addresses of departed members too, because their hosts may still be on the LAN. Ignore those of
-  // revoked members, which are not trusted. The findings replace this host's own announcement, which also lists live
-  // addresses that an import must be able to claim.
+  // revoked members, which are not trusted.
+  // Omit the addresses that this host announces for its containers, because an import must be able to claim them.
+  const live = findings?.inOtherSpace?.map(({ address }) => hostPrefix(address)) ?? [];
   const memberHosts = hostsInPools(sources)
     .filter(([member]) => env.replica.admissions.isAdmitted(member))
-    .filter(([member]) => member !== self || findings === undefined)
-    .flatMap(([, , prefixes]) => prefixes);
+    .flatMap(([member, , prefixes]) =>
+      member === self ? prefixes.flatMap((prefix) => subtract(prefix, live)) : prefixes,
+    );
   return unavailablePrefixes(pool, {
     self,
     zone: options.zone ?? '',

@@ -86,6 +86,8 @@ export interface MachineFindings {
   readonly localNetwork: { readonly routers: readonly Address[] };
   readonly foreign: { readonly machines: PoolFacts['foreign'] };
   readonly held: PoolFacts['held'];
+  /** Like `held`, but in the space of other members. */
+  readonly inOtherSpace?: PoolFacts['held'];
   readonly isolationObstacle?: PoolFacts['isolationObstacle'];
   /** Reads the addresses of the machine's interfaces again. */
   readAddresses(): void;
