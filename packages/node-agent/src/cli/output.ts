@@ -77,7 +77,7 @@ export function rejoinSplitTokens(args: readonly string[]): readonly string[] {
   return words;
 }
 
-/** The refusal of a step that needs a confirmation, if nobody can be asked. */
+/** The refusal of a step that needs a confirmation while standard input is not a terminal. */
 export const noTerminalRefusal: Result<never> = refuse(
   'usage',
   'Cannot ask for confirmation: standard input is not a terminal. Add --yes to confirm. Nothing was changed.',
