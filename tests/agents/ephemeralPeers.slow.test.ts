@@ -147,10 +147,12 @@ it("one warning counts the dead workers, until the guide's controller has remove
   const { removeLostWorkers } = await import(dirOf('controller.mjs'));
   const remaining = () =>
     a.agent.members().flatMap(({ name, ephemeral, isGone }) => (ephemeral && !isGone ? name : []));
-  const [lost = ''] = remaining().filter((name) => !['rebooting', 'alive'].includes(name));
-  await until('a worker is removed without `now`', async () => (await a.remove(lost)).ok);
+  await until(
+    'a worker is removed without `now`',
+    async () => must(await a.remove('dead1')) ?? true,
+  );
   const heldBy = () => must(a.pools())[0]?.removedPeers.map(({ name }) => name);
-  await until('it keeps its range', () => heldBy()?.join() === lost);
+  await until('it keeps its range', () => heldBy()?.join() === 'dead1');
   await until('the controller has removed the lost workers', async () => {
     await removeLostWorkers(a, async () => ['rebooting', 'alive']);
     return remaining().length === 2 && heldBy()?.length === 0;
