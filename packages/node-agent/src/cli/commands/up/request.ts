@@ -7,7 +7,12 @@ import { badTimeout } from '../../agentCalls.ts';
 import { parseDuration } from '../../config/index.ts';
 import { defaultConfigFile, defaultStateDir } from '../../config/paths.ts';
 import type { Io } from '../../io.ts';
-import { parseWaitOption, readTokenInput, tokenInEnvironment } from '../../joining.ts';
+import {
+  joinWithRetries,
+  parseWaitOption,
+  readTokenInput,
+  tokenInEnvironment,
+} from '../../joining.ts';
 import { optionValues } from '../../options.ts';
 import type { CommandContext } from '../types.ts';
 import { explainMissingToken } from './missedToken.ts';
@@ -89,12 +94,17 @@ export async function readUpRequest({
     env: io.env,
     publicAddress: publicTunnelAddress(config),
   };
-  const hasToken =
-    command.args.length > 0 ||
-    'tokenFile' in command.opts() ||
-    tokenInEnvironment(io) !== undefined;
+  const isFile = 'tokenFile' in command.opts();
+  const hasToken = command.args.length > 0 || isFile || tokenInEnvironment(io) !== undefined;
   if (!hasToken) return ok({ ...request, missedToken: explainMissingToken(io.env) });
-  const text = await readTokenInput(command, io);
+  const text = await joinWithRetries({
+    token: () => readTokenInput(command, io),
+    isFile,
+    // `up` needs the token for its plan, and joins in a later step.
+    join: async (found) => ok(found),
+    onFirstRetry: (why) => io.err(`Waiting for the token file. ${why}`),
+    waitMs: isFile ? waitMs.value : 0,
+  });
   if (!text.ok) return text;
   const token = decodeToken(text.value);
   if (!token.ok) return token;
