@@ -133,25 +133,25 @@ export class PreviousAddresses {
   /**
    * Brings the database and the order of reuse up to date. `claimed` has the allocated addresses of all pools.
    * `upcoming` is the result of `listUpcoming` from before `claimed` was read, so that every new address is in one of them.
+   * With `hasSameClaims`, no claim has changed since the last update, so the holders that it recorded are not read again.
    */
   *update(
     pool: Pick<Pool, 'prefix'>,
     claimed: ReadonlyMap<string, Omit<AddressInBlock, 'address'>>,
     upcoming: readonly string[] = [],
+    hasSameClaims = false,
   ): Steps<void> {
-    const { files, place, notes, members } = this.#context;
+    const { files, notes, members } = this.#context;
     this.restore();
     const used = [...claimed].flatMap(([name, location]) =>
       location.pool === this.#pool ? [name] : [],
     );
     const usedKeys = new Set<string>();
     for (const name of new Set([...used, ...this.#rows.keys(), ...namesIn(files, this.#path())])) {
-      const [address, location] = [parseAddressName(name), claimed.get(name)];
-      if (address && location) this.#recordUsed(name, { ...location, address });
-      else if (address) this.#recordFree(name);
+      const location = claimed.get(name);
+      const isRecorded = hasSameClaims && location && this.#rows.get(name)?.state === 'used';
       // The addresses come first. Links of the names that have one in use need no check.
-      else if (!usedKeys.has(name) && !readPreviousAddress(files, place, this.#pool, name))
-        files.unlink(this.#path(name));
+      if (!isRecorded && !usedKeys.has(name)) this.#check(name, location);
       if (location) for (const key of splitKeys(this.#rows.get(name)?.keys)) usedKeys.add(key);
       yield;
     }
@@ -230,6 +230,15 @@ export class PreviousAddresses {
       if (row.state === 'used') this.#set(name, { ...row, state: 'boot', releasedMs: endMs });
       else this.#set(name, { ...row, state: row.state === 'recent' ? 'boot' : 'released' });
     }
+  }
+
+  /** Records the state of an address, or removes the link of a container's name that has no address any more. */
+  #check(name: string, location: Omit<AddressInBlock, 'address'> | undefined): void {
+    const { files, place } = this.#context;
+    const address = parseAddressName(name);
+    if (address && location) this.#recordUsed(name, { ...location, address });
+    else if (address) this.#recordFree(name);
+    else if (!readPreviousAddress(files, place, this.#pool, name)) files.unlink(this.#path(name));
   }
 
   #recordUsed(name: string, location: AddressInBlock): void {

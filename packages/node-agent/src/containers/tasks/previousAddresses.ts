@@ -42,8 +42,8 @@ export function keepPreviousAddresses(parts: Host): Task {
       hasReserve(name),
     ]);
     const fingerprint = JSON.stringify(poolStamps) + (yield* claimsFingerprint(files, place));
-    if (fingerprint === lastFingerprint && performance.now() - updatedMs < refreshIntervalMs)
-      return;
+    const hasSameClaims = fingerprint === lastFingerprint;
+    if (hasSameClaims && performance.now() - updatedMs < refreshIntervalMs) return;
     [lastFingerprint, updatedMs] = [fingerprint, performance.now()];
     // After a clean stop, the record is complete.
     const isStopping = stopController.signal.aborted;
@@ -51,7 +51,7 @@ export function keepPreviousAddresses(parts: Host): Task {
     const claimedBlocks = yield* blocksByClaimedAddress(files, place);
     for (const [at, pool] of pools.entries()) {
       const record = recordOf(pool.name);
-      yield* record.update(pool, claimedBlocks, upcoming[at]);
+      yield* record.update(pool, claimedBlocks, upcoming[at], hasSameClaims);
       parts.runDirectory.setPrevious(pool.name, record.countByBlock(pool));
     }
     pauseSeconds = Math.floor(claimedBlocks.size / addressesPerSecond);
@@ -73,7 +73,7 @@ export function keepPreviousAddresses(parts: Host): Task {
       timer.stop();
       stopController.abort();
       running?.return();
-      updatedMs = Number.NEGATIVE_INFINITY;
+      lastFingerprint = '';
       runAllSteps(update());
     },
   };
