@@ -17,7 +17,6 @@ export const CPU_HEAVY_FILES: readonly string[] = [
   'tests/chaos/application/application.system.test.ts',
   'tests/replicas/replicas.system.test.ts',
   'tests/packages/firewalld.system.test.ts',
-  'tests/packages/connectionAdvice.system.test.ts',
   'tests/chaos/chaos.system.test.ts',
 ];
 
