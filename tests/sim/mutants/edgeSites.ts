@@ -253,6 +253,9 @@ function downgraded(sim: Simulator): string | undefined {
   const { cluster, edge } = setUp(sim);
   const offlineRecord = edge.disk.offline;
   restart(edge);
+  // Guardians that missed the end of the former start refuse the new one for three heartbeats.
+  wait(cluster, minute);
+  if (!edge.state?.booted) return 'the situation does not come about: the later start is refused';
   edge.crash('crash', false);
   edge.disk.offline = offlineRecord;
   reboot(edge, 1_000);
