@@ -72,6 +72,14 @@ describe('a node without space', () => {
     expect(node.receive('a', refusal())).toEqual(['c: request /17 needed']);
   });
 
+  it('ends its pause even if a message overtakes the timer, as on a busy host', () => {
+    const node = newcomer(['a']);
+    expect(requests(node.receive('a', refusal()))).toEqual([]);
+    node.clock.nowMs = node.wakeAtMs + 5;
+    const said = node.receive('a', { type: 'heartbeatReply', bootNonce: 'any' });
+    expect(requests(said)).toHaveLength(1);
+  });
+
   it('asks the next donor when one does not answer in time', () => {
     const node = newcomer(['a', 'c']);
     expect(node.advance(999)).toEqual([]);

@@ -187,7 +187,7 @@ const stages: readonly Stage[] = [
   },
   {
     run: runUpkeep,
-    isDue: ({ state }, input) => needsUpkeep(input) || isLeavingPeer(state),
+    isDue: (turn, input) => needsUpkeep(input) || isTickLate(turn) || isLeavingPeer(turn.state),
     orderReason: 'commits, requests and leaving depend on the results of the input',
   },
   {
@@ -251,6 +251,14 @@ function setTimer(turn: Turn, input: Input): void {
  */
 function needsUpkeep(input: Input): boolean {
   return input.type !== 'gossip' && input.type !== 'message' && input.type !== 'disconnected';
+}
+
+/**
+ * True if the input has overtaken a tick that is due, as on a busy host. This step then moves the timer past the deadlines
+ * that have passed, so their work would wait for a later tick.
+ */
+function isTickLate({ state, env }: Turn): boolean {
+  return state.wakeAtMs <= env.nowMs;
 }
 
 /** True while a program waits for its peer's leave, which any message may advance. */
