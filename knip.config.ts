@@ -1,6 +1,7 @@
 // Where `npm run check` begins when it looks for dead files, exports and dependencies. What is meant for
 // coming work and used by nobody yet gets a line of its own in `ignoreIssues`, with the reason.
 import type { KnipConfig } from 'knip';
+import { sections, tuningAids } from './bench/benchmarks.ts';
 import { PROGRAMS, TOOLS } from './scripts/tasks.mjs';
 
 /** Programs behind `npm run` in a folder, as seen from there. */
@@ -22,20 +23,13 @@ const config: KnipConfig = {
         'scripts/buildPlugin.mjs',
         'scripts/build/{bundleAgent,bundleLibrary,nativeCrypto,start}.mjs',
         ...programsIn('scripts').map((path) => `scripts/${path}`),
-        // Started by bench/main.ts; the last three by hand, for figures in docs.
-        'bench/{routes,main,bytes,churn,cluster,cni,crowd,docker,held,listing,liveMap,members,podman,replica,thousands,view,floor,weight}.ts',
-        'bench/{checkpoints,guardianSets,zones,library,names,repair,replacements,simulator,unattended}.ts',
-        'bench/{dns,drain,durable,idleBySize,ipam,nameLog,ranges,scale,waits,workers}.ts',
-        'bench/{flannel,rangeSizes,singleBlocks,slowNodes,throughput}.ts',
-        'bench/{account,smallPool}.ts',
-        'bench/account/probe.cjs',
-        'bench/ranges/workerHost.ts',
-        'bench/spawner/entry.ts',
-        'bench/dockerStart.ts',
-        'bench/dockerStart/lookup.mjs',
-        'bench/held/probe.mjs',
-        'bench/largeCheckpoint.ts',
-        'bench/largeCheckpoint/probe.mjs',
+        // Started by bench/main.ts.
+        ...[...Object.values(sections), ...Object.values(tuningAids)].map(
+          ({ file }) => `bench/${file}`,
+        ),
+        'bench/main.ts',
+        // Started by those.
+        'bench/{dockerStart/lookup.mjs,largeCheckpoint/probe.mjs,ranges/workerHost.ts,spawner/entry.ts}',
         'examples/*.ts',
         'examples/*/main.ts',
         // Injected into the library's bundle.

@@ -1,6 +1,4 @@
-// What a node holds, stores and downloads as a simulated cluster with checkpoints ages. Run with
-//   npm run bench -- --only checkpoints [--nodes 100] [--days 120] [--entries 1024] [--write]
-import { tmpdir } from 'node:os';
+// What a node holds, stores and downloads as a simulated cluster with checkpoints ages.
 import { parseArgs } from 'node:util';
 import type { Input } from '../packages/core/src/cluster/index.ts';
 import { featureLevel } from '../packages/core/src/membership/levels.ts';
@@ -20,14 +18,13 @@ import {
   updateWireSize,
 } from './churn/sizes.ts';
 import { countPieces, dayMs, Turnover } from './churn/turnover.ts';
-import { createSection, describeDateAndLoad, describeMachine, logProgress } from './page.ts';
+import { logProgress } from './section.ts';
 
 const { values } = parseArgs({
   options: {
     nodes: { type: 'string', default: '100' },
     days: { type: 'string', default: '120' },
     entries: { type: 'string', default: '1024' },
-    write: { type: 'boolean', default: false },
   },
 });
 const [nodes, days, entries] = [Number(values.nodes), Number(values.days), Number(values.entries)];
@@ -145,8 +142,7 @@ function simulatePeriod(from: number, to: number): Sample {
   return peakSample([...samples, { heap: replicaHeapBytes(fullest.disk) }]);
 }
 
-const section = createSection(`Checkpoints in a cluster of ${nodes}, simulated`);
-section.print(`Each day, ${replacementsPerDay} of ${nodes} nodes are replaced, alternately by \`leave\` and by death and \`forget\`. A day is compressed into an hour of virtual time, and so are
+console.log(`Each day, ${replacementsPerDay} of ${nodes} nodes are replaced, alternately by \`leave\` and by death and \`forget\`. A day is compressed into an hour of virtual time, and so are
 the hold-down and the 6 h between checkpoints. Heartbeats run every minute, and a checkpoint is due at ${entries} entries (default: 1024). The checkers of
 ${[...checkedInvariants].join(', ')} are on. The proposer and the founder compute each base; to save time, the other nodes get the proposer's result.
 
@@ -154,9 +150,6 @@ The founder, which is never replaced, is measured after each replacement, and a 
 their real length. "Replica" is the heap of the simulator's replica when loaded from the founder's disk. "State" is the rest of the reducer's state, serialized.
 "Stored" is the checkpoint, later entries and all registers, without SQLite's overhead. "Download" is what a joining node receives of checkpoints and
 entries before the next replacement, compressed as on the wire; every third one is measured. All sizes include the tombstones.
-
-Machine: ${describeMachine(tmpdir())};
-${describeDateAndLoad()}.
 
 | days | generation | pieces | entries | replica | state | stored | download | tombstones |
 | --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |`);
@@ -168,13 +161,12 @@ for (let from = 1; from <= days; from += periodDays) {
   if (to <= earlyDays) earlyPeaks.push(last);
   const cells = columns.map((name, at) => Math.round(last[name] / (at < 2 ? 1 : 1000)));
   const generation = turnover.replica.checkpoint?.generation ?? 0;
-  section.print(`| ${[`${from} to ${to}`, generation, ...cells].join(' | ')} |`);
+  console.log(`| ${[`${from} to ${to}`, generation, ...cells].join(' | ')} |`);
 }
 const ratios = columns
   .slice(0, -1)
   .map((name) => (last[name] / peakSample(earlyPeaks)[name]).toFixed(2));
 if (days > earlyDays)
-  section.print(`| last row ÷ peak of the first ${earlyDays} days | | ${ratios.join(' | ')} | |`);
-section.print(`
+  console.log(`| last row ÷ peak of the first ${earlyDays} days | | ${ratios.join(' | ')} | |`);
+console.log(`
 The run took ${(process.cpuUsage().user / 60e6).toFixed(1)} CPU minutes.`);
-if (values.write) section.write();

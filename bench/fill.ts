@@ -8,15 +8,11 @@ import { attach } from '../packages/core/src/claims/allocation/attach.ts';
 import { makeRunDirectory, type RunDirectory } from '../tests/cni/runDirectory.ts';
 
 /** A run directory with as many addresses taken as asked for, and room for more in the last blocks. */
-export function createFilledRunDirectory(
-  base: string,
-  allocated: number,
-  freeCount: number,
-): RunDirectory {
-  const count = Math.ceil((allocated + freeCount) / 64) + 1;
+export function createFilledRunDirectory(base: string, allocated: number): RunDirectory {
+  const count = Math.ceil((allocated + 1) / 64) + 1;
   const blocks = range(count).map((at) => `10.244.${at >> 2}.${(at & 3) * 64}/26`);
   const pool = { name: 'default', prefix: '10.244.0.0/16', blockLength: 26, blocks };
-  // The bursts reuse addresses sooner than a cooldown would end.
+  // The calls reuse addresses sooner than a cooldown would end.
   const run = makeRunDirectory([pool], { base, restMs: 0 });
   const request = {
     pool: {

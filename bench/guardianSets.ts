@@ -1,8 +1,6 @@
-// What six guardians cost beside four, in the simulator. Run with
-//   npm run bench -- --only sets [--write]
+// What six guardians cost beside four, in the simulator.
 import { bury, Cluster, type SimNode, tellForget } from '../packages/core/src/testing/index.ts';
 import { TrafficCounter } from './crowd/tally.ts';
-import { createSection } from './page.ts';
 
 const minute = 60_000;
 const pool = { name: 'default', prefix: '10.0.0.0/16', blockLength: 26, subnet: 'pool' } as const;
@@ -48,14 +46,12 @@ function row(size: number): string {
   return `| ${cells.join(' | ')} |`;
 }
 
-const section = createSection('Four or six guardians, simulated');
-section.print(`From nine members on, a register has six guardians (\`npm run bench -- --only sets\`). Bytes are encoded and compressed, before encryption and
+console.log(`From nine members on, a register has six guardians. Bytes are encoded and compressed, before encryption and
 without the transport's keep-alives. Idle traffic is what one node sends per minute, over an hour. A write opens one block. The last column is the
 number of entries for one member that dies, is forgotten and is replaced by a newcomer, averaged over ${replacementCount}.
 `);
-section.print(
+console.log(
   '| members | guardians | idle messages | idle bytes | messages per write | bytes per write | entries per replaced member |',
 );
-section.print('| ---: | ---: | ---: | ---: | ---: | ---: | ---: |');
-for (const size of [8, 9]) section.print(row(size));
-if (process.argv.includes('--write')) section.write();
+console.log('| ---: | ---: | ---: | ---: | ---: | ---: | ---: |');
+for (const size of [8, 9]) console.log(row(size));

@@ -1,36 +1,24 @@
-// The one method by which benchmarks measure idle CPU and resident memory. The head of the report describes it.
-import { readFileSync } from 'node:fs';
+// The one method by which benchmarks measure idle CPU and resident memory.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ProcessUsage, usageWithChildren } from '../tests/support/processUsage.ts';
 import { until } from '../tests/support/until.ts';
-import { median } from './page.ts';
+import { median } from './section.ts';
 
 const memorySamples = 11;
 
-/** The cost of an agent or a host that has no work. */
-export interface IdleCost {
-  readonly cpuMsPerMinute: number;
-  readonly residentMb: number;
+/** Waits twice as long as the measurement, while agents close their on-demand connections and collect their garbage. */
+export function settle(idleSeconds: number): Promise<void> {
+  return sleep(2 * idleSeconds * 1000);
 }
 
-/**
- * Waits while agents close their on-demand connections and collect their garbage. A measurement of less than a
- * minute is only a trial, and waits no longer than it measures.
- */
-export function settle(idleSeconds: number, settleSeconds = 120): Promise<void> {
-  return sleep(settleMs(idleSeconds, settleSeconds));
-}
-
-/** How long `settle` waits. */
-export function settleMs(idleSeconds: number, settleSeconds = 120): number {
-  return (idleSeconds < 60 ? idleSeconds : settleSeconds) * 1000;
-}
-
-/** Samples `read` for so many seconds, and returns the mean rate of CPU time and the median memory. Call `settle` first. */
-export async function idleCost(
-  read: () => Promise<ProcessUsage>,
+/** Samples an agent with its child processes, and returns its mean share of a core and its median memory. */
+async function idleCost(
+  pid: number,
   seconds: number,
-): Promise<IdleCost> {
+): Promise<{ cpuPercent: number; residentMb: number }> {
+  // A reading fails if a child exits during it, so it is retried.
+  const read = (): Promise<ProcessUsage> =>
+    until(`the usage of process ${pid} is read`, () => usageWithChildren(pid));
   const first = await read();
   const beganMs = performance.now();
   const resident: number[] = [];
@@ -40,30 +28,19 @@ export async function idleCost(
     last = await read();
     resident.push(last.residentMb);
   }
-  const minutes = (performance.now() - beganMs) / 60_000;
-  return { cpuMsPerMinute: (last.cpuMs - first.cpuMs) / minutes, residentMb: median(resident) };
+  const share = (last.cpuMs - first.cpuMs) / (performance.now() - beganMs);
+  // CPU time comes in steps of 10 ms, so further digits would be noise.
+  return { cpuPercent: Number((100 * share).toFixed(2)), residentMb: median(resident) };
 }
 
-/** Returns the medians over these agents, each with its child processes. Call `settle` first. */
-export async function idleCostOfAgents(
+/** Returns the medians over these agents, by their labels in the report. Call `settle` first. */
+export async function idleFigures(
   pids: readonly number[],
   seconds: number,
-): Promise<IdleCost> {
-  // A reading fails if a child exits during it, so it is retried.
-  const read = (pid: number): Promise<ProcessUsage> =>
-    until(`the usage of process ${pid} is read`, () => usageWithChildren(pid));
-  const all = await Promise.all(pids.map((pid) => idleCost(() => read(pid), seconds)));
+): Promise<Record<string, number>> {
+  const all = await Promise.all(pids.map((pid) => idleCost(pid, seconds)));
   return {
-    cpuMsPerMinute: median(all.map(({ cpuMsPerMinute }) => cpuMsPerMinute)),
-    residentMb: median(all.map(({ residentMb }) => residentMb)),
+    'idle CPU, % of a core': median(all.map(({ cpuPercent }) => cpuPercent)),
+    'idle memory, MB': Math.round(median(all.map(({ residentMb }) => residentMb))),
   };
-}
-
-/** Returns the median over these agents of the bytes that they write per second, to the network and the disk. */
-export async function idleWrites(pids: readonly number[], seconds: number): Promise<number> {
-  const writtenBy = (pid: number): number =>
-    Number(/^wchar: (\d+)/m.exec(readFileSync(`/proc/${pid}/io`, 'utf8'))?.[1]);
-  const before = pids.map(writtenBy);
-  await sleep(seconds * 1000);
-  return median(pids.map((pid, at) => writtenBy(pid) - (before[at] ?? 0))) / seconds;
 }

@@ -1,4 +1,4 @@
-// Tunnels that are set up by hand, as the peers of the throughput benchmark.
+// A WireGuard tunnel that is set up by hand, as the peer of the throughput benchmark.
 import type { Pod } from '../tests/network/routedCluster.ts';
 import { runOn, type Site } from '../tests/network/wireguardHosts.ts';
 import type { Cleanup } from '../tests/support/cleanup.ts';
@@ -6,6 +6,9 @@ import type { Host } from '../tests/support/namespaces.ts';
 
 /** A network namespace with its addresses. */
 export type Container = Omit<Pod, 'remove'>;
+
+/** A client and a server, on two hosts. */
+export type ContainerPair = readonly [Container, Container];
 
 /** A host without an agent. Its container is in `subnet`, the first three bytes of a /24. */
 interface ManualHost {
@@ -15,42 +18,6 @@ interface ManualHost {
 }
 
 type TunnelEnds = readonly [ManualHost, ManualHost];
-
-/** The comparison for one route mode. */
-interface Tunnel {
-  readonly title: string;
-  readonly goal: number;
-  /** The agents' further options. */
-  readonly options: readonly string[];
-  /** The script that writes the firewall rules of a host without an agent. */
-  readonly firewall: string;
-  /** Connects two hosts, and describes their set-up for the report. */
-  connect(ends: TunnelEnds, cleanup: Cleanup): Promise<string>;
-}
-
-const tunnels: Readonly<Record<string, Tunnel>> = {
-  wireguard: {
-    title: 'Throughput of the encrypted tunnel',
-    goal: 0.85,
-    options: ['--forwarding', 'on'],
-    firewall: '',
-    connect: connectWireguard,
-  },
-  vxlan: {
-    title: 'Throughput of the VXLAN tunnel',
-    goal: 0.95,
-    options: ['--forwarding', 'on', '--dns', 'on'],
-    firewall: 'iptables -t nat -A POSTROUTING -s 10.0.0.0/8 -o eth0 -j MASQUERADE',
-    connect: connectVxlan,
-  },
-};
-
-/** Returns the comparison for a route mode, or throws. */
-export function tunnelOf(mode: string): Tunnel {
-  const tunnel = tunnels[mode];
-  if (tunnel === undefined) throw new Error(`--routes must be wireguard or vxlan, not "${mode}"`);
-  return tunnel;
-}
 
 /** Adds a host with one container, and no tunnel yet. */
 export async function manualHost(site: Site, name: string, subnet: string): Promise<ManualHost> {
@@ -74,7 +41,8 @@ function bothWays(ends: TunnelEnds): readonly TunnelEnds[] {
   return [ends, [ends[1], ends[0]]];
 }
 
-async function connectWireguard(ends: TunnelEnds, cleanup: Cleanup): Promise<string> {
+/** Connects two hosts, and returns the name of WireGuard's implementation. */
+export async function connectWireguard(ends: TunnelEnds, cleanup: Cleanup): Promise<string> {
   for (const { host } of ends) {
     await runOn(host, 'ip link add wg0 type wireguard');
     cleanup.add(`wg0 of ${host.name}`, async () => void (await runOn(host, 'ip link delete wg0')));
@@ -93,18 +61,5 @@ async function connectWireguard(ends: TunnelEnds, cleanup: Cleanup): Promise<str
     );
   }
   const isInKernel = (await runOn(ends[0].host, 'ip link show type wireguard')).includes('wg0');
-  return `Two others route their containers straight into a WireGuard device
-with an MTU of 1,420, and have no firewall rules. Both use ${isInKernel ? "the kernel's module" : 'wireguard-go'}.`;
-}
-
-async function connectVxlan(ends: TunnelEnds): Promise<string> {
-  for (const [{ host, subnet }, peer] of bothWays(ends))
-    await runOn(
-      host,
-      `ip link add vx0 mtu 1450 up type vxlan id 1 remote ${peer.host.address} dstport 4789
-      ip address add ${subnet}.1/32 dev vx0
-      ip route add ${peer.subnet}.0/24 via ${peer.subnet}.1 dev vx0 onlink`,
-    );
-  return `Two others route their containers into a VXLAN device.
-Their only firewall rule masquerades outbound traffic, so they track connections as any Docker host does.`;
+  return isInKernel ? "the kernel's module" : 'wireguard-go';
 }

@@ -1,5 +1,4 @@
-// Three replicas of `openIpam` on a metered link and with a slow disk, beside release 0.3.0. Run as root with
-//   npm run bench -- --only log [--idle 120] [--write]
+// Three replicas of `openIpam` on a metered link and with a slow disk.
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
@@ -11,14 +10,7 @@ import { createSlowDisk, type SlowDisk } from '../tests/support/slowDisk.ts';
 import { createHome } from '../tests/support/testNode.ts';
 import { until } from '../tests/support/until.ts';
 import type { Host as Program } from './ipam/host.ts';
-import {
-  createSection,
-  describeDateAndLoad,
-  describeMachine,
-  logProgress,
-  median,
-} from './page.ts';
-import { buildOfVersion } from './releases.ts';
+import { median } from './section.ts';
 import { table } from './tables.ts';
 
 interface Replica {
@@ -28,7 +20,7 @@ interface Replica {
 }
 
 const { values } = parseArgs({
-  options: { idle: { type: 'string', default: '120' }, write: { type: 'boolean', default: false } },
+  options: { idle: { type: 'string', default: '120' } },
 });
 const idleSeconds = Number(values.idle);
 if (!(idleSeconds > 0)) throw new Error(`--idle needs a number of seconds, not "${values.idle}".`);
@@ -36,7 +28,7 @@ const syncDelayMs = 800;
 const calls = 15;
 const cleanup = createCleanup();
 
-async function startReplicas(tree: string): Promise<readonly Replica[]> {
+async function startReplicas(): Promise<readonly Replica[]> {
   const home = createHome(cleanup);
   const lan = await createLan(cleanup);
   const replicas: Replica[] = [];
@@ -51,7 +43,7 @@ async function startReplicas(tree: string): Promise<readonly Replica[]> {
     );
     cleanup.add(name, remote.kill);
     const token = await replicas[0]?.remote.call('invite');
-    await remote.call('load', join(tree, 'packages/node-agent/dist/bundle/esm/index.js'));
+    await remote.call('load');
     await remote.call('open', {
       name,
       stateDir: join(home, name),
@@ -72,9 +64,9 @@ async function trafficBytes({ host }: Replica): Promise<number> {
 }
 
 async function idleMbPerMonth(replica: Replica): Promise<number> {
-  const conditions = await trafficBytes(replica);
+  const before = await trafficBytes(replica);
   await sleep(idleSeconds * 1000);
-  return (((await trafficBytes(replica)) - conditions) / idleSeconds / 1e6) * 30 * 86_400;
+  return (((await trafficBytes(replica)) - before) / idleSeconds / 1e6) * 30 * 86_400;
 }
 
 function leaderAndFollower(replicas: readonly Replica[]): Promise<readonly [Replica, Replica]> {
@@ -87,7 +79,7 @@ function leaderAndFollower(replicas: readonly Replica[]): Promise<readonly [Repl
 
 async function callMs({ remote }: Replica): Promise<number> {
   const startMs = performance.now();
-  await remote.call('allocateEventually', 'without a value');
+  await remote.call('allocateEventually');
   return performance.now() - startMs;
 }
 
@@ -107,44 +99,30 @@ async function takeoverMs(replicas: readonly Replica[]): Promise<number> {
   return callMs(follower);
 }
 
-/** Returns one figure for each of `rows`. */
-async function measure(tree: string): Promise<readonly number[]> {
-  const replicas = await startReplicas(tree);
+/** Returns one figure for each of `labels`. */
+async function measure(): Promise<readonly number[]> {
+  const replicas = await startReplicas();
   for (const replica of replicas) await callMs(replica);
   await sleep(30_000);
   const idle = await Promise.all((await leaderAndFollower(replicas)).map(idleMbPerMonth));
   return [...idle, await slowLeaderMs(replicas), await takeoverMs(replicas)];
 }
 
-const rows = [
-  ['idle traffic of the leader, MB a month', 'ratio 0.07'],
-  ['idle traffic of a follower, MB a month', 'ratio 0.07'],
-  [`a call while the leader's sync takes ${syncDelayMs} ms, ms`, 'ratio 0.2'],
-  ['takeover from an idle leader, ms', '10 s'],
-] as const;
+const labels = [
+  'idle traffic of the leader, MB a month',
+  'idle traffic of a follower, MB a month',
+  `a call while the leader's sync takes ${syncDelayMs} ms, ms`,
+  'takeover from an idle leader, ms',
+];
 
-const conditions = describeDateAndLoad();
-const section = createSection('Replicas on a metered link and a slow disk');
 try {
-  const { tree } = await buildOfVersion('0.3.0');
-  logProgress('measuring both builds side by side');
-  const [old, current] = await Promise.all([
-    measure(tree),
-    measure(join(import.meta.dirname, '..')),
-  ]);
-  const lines = rows.map(([label, goal], at) => {
-    const [a = Number.NaN, b = Number.NaN] = [old[at], current[at]];
-    return [label, a.toFixed(0), b.toFixed(0), (b / a).toFixed(3), goal];
-  });
-  section.print(`\`npm run bench -- --only log\` runs three replicas of \`openIpam\` in network namespaces, and three of 0.3.0 at the same time.
-Traffic is counted for ${idleSeconds} s, in both directions and with IP headers, from 30 s after the last call, and scaled to 30 days.
+  const figures = await measure();
+  const rows = labels.map((label, at) => [label, figures[at]?.toFixed(0) ?? '']);
+  console.log(`Traffic is counted for ${idleSeconds} s, in both directions and with IP headers, from 30 s after the last call, and scaled to 30 days.
 A preloaded library then delays the leader's syncs, and the row has the median of ${calls} allocations on a follower.
 The takeover is the time of a call that starts when the leader's link goes down.
 
-Machine: ${describeMachine(createHome(cleanup))}; ${conditions}.
-
-${table(['<work', '0.3.0', 'this build', 'ratio', '<goal, at most'], lines)}`);
+${table(['work', 'three replicas'], rows)}`);
 } finally {
   await cleanup.run();
 }
-if (values.write) section.write();

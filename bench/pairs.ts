@@ -1,19 +1,20 @@
 // Paired measurements, which stay comparable while the machine's load changes.
-import { median } from './page.ts';
+import { median } from './section.ts';
+import { formatFigure } from './tables.ts';
 
 /** One figure of Hedgerow, and one of its peer that was taken just before or after. */
-export interface Pair<Figure = number> {
-  readonly ours: Figure;
-  readonly peer: Figure;
+interface Pair {
+  readonly ours: number;
+  readonly peer: number;
 }
 
 /** Measures both subjects in turn. The order alternates, so that a changing load favours neither. */
-export async function measurePairs<Subject, Figure>(
+export async function measurePairs<Subject>(
   runs: number,
   [ours, peer]: readonly [Subject, Subject],
-  measure: (subject: Subject, run: number) => Promise<Figure>,
-): Promise<readonly Pair<Figure>[]> {
-  const pairs: Pair<Figure>[] = [];
+  measure: (subject: Subject, run: number) => Promise<number>,
+): Promise<readonly Pair[]> {
+  const pairs: Pair[] = [];
   for (let run = 0; run < runs; run++) {
     if (run % 2 === 0)
       pairs.push({ ours: await measure(ours, run), peer: await measure(peer, run) });
@@ -22,21 +23,11 @@ export async function measurePairs<Subject, Figure>(
   return pairs;
 }
 
-/** Returns the median, the lowest and the highest of each side's figures, and of the ratios within a pair. */
-export function spreadsOf(
-  pairs: readonly Pair[],
-): Record<keyof Pair | 'ratio', readonly [string, string, string]> {
-  const spread = (digits: number, figureOf: (pair: Pair) => number): [string, string, string] => {
-    const all = pairs.map(figureOf);
-    return [
-      median(all).toFixed(digits),
-      Math.min(...all).toFixed(digits),
-      Math.max(...all).toFixed(digits),
-    ];
-  };
-  return {
-    ours: spread(0, ({ ours }) => ours),
-    peer: spread(0, ({ peer }) => peer),
-    ratio: spread(2, ({ ours, peer }) => ours / peer),
-  };
+/** Returns three cells: the median of each side, and that of the ratios within a pair. */
+export function formatPairs(pairs: readonly Pair[]): readonly string[] {
+  return [
+    formatFigure(median(pairs.map(({ ours }) => ours))),
+    formatFigure(median(pairs.map(({ peer }) => peer))),
+    median(pairs.map(({ ours, peer }) => ours / peer)).toFixed(2),
+  ];
 }

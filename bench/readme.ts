@@ -1,49 +1,59 @@
-// The three figures that the README repeats from the benchmark report.
-import { findCell, parseRows, type Row } from './tables.ts';
+// The headline figures of the README, computed from the report's tables.
+import { type SectionName, sections } from './benchmarks.ts';
+import type { Report } from './report.ts';
+import { parseTable, type Row, table } from './tables.ts';
 
-/** The title of the section that bench/cni.ts writes. */
-export const cniTitle = 'The CNI plugin beside its peers';
-
-/** The README with the figures of this page. Throws if the page lacks one. */
-export function withFigures(readme: string, page: string): string {
-  const list = /(?<=^<!-- figures: .*-->\n\n)(?:- .*\n(?: {2}.*\n)*)+/m;
-  if (!list.test(readme)) throw new Error('The README has no list after "<!-- figures: ... -->".');
-  return readme.replace(list, () => `${pluginFigures(parseRows(page))}${memoryFigure(page)}`);
+/** Returns the README with the report's figures. Throws if the report lacks one. */
+export function withFigures(readme: string, report: Report): string {
+  const figures = /(?<=^<!-- figures: .*-->\n\n)[\s\S]*?(?=\n\n## )/m;
+  if (!figures.test(readme)) throw new Error('The README has no "<!-- figures: ... -->".');
+  return readme.replace(figures, () => `${ratioTable(report)}\n\n${idleSentence(report)}`);
 }
 
-/** None while the section is not measured. */
-function pluginFigures(rows: readonly Row[]): string {
-  if (!rows.some((row) => 'ADD p50' in row)) return '';
-  const cell = (column: string, wanted: Row): string => findCell(rows, column, wanted);
-  const add = (allocator: string): string => cell('ADD p50', { allocator, allocated: '0' });
-  const peers = ['host-local', 'whereabouts']
-    .filter((allocator) => rows.some((row) => 'allocated' in row && row['allocator'] === allocator))
-    .map((allocator) => `${allocator}: ${add(allocator)} ms`);
-  // The last row is that of the largest burst.
-  const size = cell('ADDs at once', { allocator: 'Hedgerow' });
-  const burst = (column: string): number =>
-    Number(cell(column, { allocator: 'Hedgerow', 'ADDs at once': size }).replaceAll(',', ''));
-  const failedCount = burst('failed') + burst('unfinished');
-  const failures =
-    failedCount === 0 ? 'none fails' : `${failedCount} fail in ${burst('rounds')} rounds`;
-  return `- One allocation (a CNI ADD) on a node without containers takes ${add('Hedgerow')} ms (${peers.join(', ')}).
-- ${size} ADDs at once on a fresh node of a large pool take at most ${(Math.ceil(burst('slowest') / 100) / 10).toFixed(1)} s after their processes have started, and ${failures}.
-`;
+/** Returns the cells of the first row whose label matches, by their headings. */
+function findRow(report: Report, name: SectionName, label: RegExp): ReadonlyMap<string, string> {
+  const [headings = [], ...rows] = parseTable(report.texts[name] ?? '');
+  const row = rows.find(([first = '']) => label.test(first));
+  if (row === undefined)
+    throw new Error(`The report has no row like ${label} in "${sections[name].title}".`);
+  return new Map(headings.map((heading, at) => [heading, row[at] ?? '']));
 }
 
-/** Returns the size of the cluster in "Start-up and memory", and the idle cost of one of its agents in this unit. */
-export function readIdleAgentCost(
-  page: string,
-  unit: 'resident MB' | 'CPU in ms per minute',
-): { readonly nodes: string; readonly figure: string } {
-  const row = new RegExp(`^\\| idle agent in a cluster of (\\d+), ${unit} \\| (\\d+) `, 'm');
-  const [, nodes, figure] = row.exec(page) ?? [];
-  if (nodes === undefined || figure === undefined)
-    throw new Error(`The benchmark page has no "${unit}" of an idle agent.`);
-  return { nodes, figure };
+/** Is NaN if the cell has more than a number, such as a count of failures. */
+function numberIn(cell: string | undefined): number {
+  return Number(cell?.replaceAll(',', ''));
 }
 
-function memoryFigure(page: string): string {
-  const { nodes, figure } = readIdleAgentCost(page, 'resident MB');
-  return `- An idle agent in a cluster of ${nodes} uses ${figure} MB.\n`;
+function ratioTable(report: Report): string {
+  const compare = (work: string, name: SectionName, label: RegExp, ...peers: string[]): Row => {
+    const row = findRow(report, name, label);
+    const ratios = peers
+      .filter((peer) => row.has(peer))
+      .map((peer) => {
+        // A benchmark that measures in pairs has its own ratio.
+        const ratio = row.has('ratio')
+          ? numberIn(row.get('ratio'))
+          : numberIn(row.get('Hedgerow')) / numberIn(row.get(peer));
+        if (Number.isNaN(ratio)) return `no ratio to ${peer} (calls failed)`;
+        return `${ratio.toLocaleString('en', { maximumSignificantDigits: 2 })} × ${peer}`;
+      });
+    return [work, ratios.join(', ')];
+  };
+  return table(
+    ['work', "Hedgerow's time (below 1 is faster)"],
+    [
+      compare('a CNI ADD', 'cni', /^ADD, 0 allocated/, 'host-local', 'whereabouts'),
+      compare('100 ADDs at once', 'cni', /^100 ADDs at once/, 'host-local', 'whereabouts'),
+      compare('a new range', 'waits', /^a new range/, 'etcd'),
+      compare('a named address', 'ipam', /^one allocation/, 'etcd'),
+      compare('`docker start`', 'start', /^`docker start`/, "Docker's own"),
+      compare('bulk traffic, CPU', 'flannel', /^bulk$/, "flannel's design"),
+    ],
+  );
+}
+
+function idleSentence(report: Report): string {
+  const [, [agents, megabytes] = []] = findRow(report, 'agents', /^idle memory/);
+  const [, [, cpu] = []] = findRow(report, 'agents', /^idle CPU/);
+  return `Among ${agents}, an idle one uses ${megabytes} MB and ${cpu} % of a core.`;
 }

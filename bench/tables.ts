@@ -1,36 +1,44 @@
 // Reads and writes the Markdown tables of the report.
 
-/** The cells of a row, by heading. */
-export type Row = Readonly<Record<string, string | undefined>>;
+/** The cells of a row. The first is its label. */
+export type Row = readonly string[];
 
-/** The rows of all tables in a text. */
-export function parseRows(text: string): readonly Row[] {
-  return (text.match(/(?:^\|.*\n)+/gm) ?? []).flatMap((lines) => {
-    const [headings = [], , ...rows] = lines
-      .trimEnd()
-      .split('\n')
-      .map((line) =>
-        line
-          .split('|')
-          .slice(1, -1)
-          .map((cell) => cell.trim()),
-      );
-    return rows.map((cells) => Object.fromEntries(headings.map((name, at) => [name, cells[at]])));
-  });
+/** Aligns the labels left, and the figures right. */
+export function table(headings: Row, rows: readonly Row[]): string {
+  const rule = headings.map((_, at) => (at === 0 ? '---' : '---:'));
+  return [headings, rule, ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
 }
 
-/** The cell of the last row that has this column and the wanted cells. Throws if there is none. */
-export function findCell(rows: readonly Row[], column: string, wanted: Row = {}): string {
-  const found = rows.findLast(
-    (row) => column in row && Object.entries(wanted).every(([key, cell]) => row[key] === cell),
-  )?.[column];
-  if (found !== undefined) return found;
-  throw new Error(`The benchmark page has no "${column}" for ${JSON.stringify(wanted)}.`);
+/** A table with one column for each subject. Every column has the same labels. */
+export function tableOfColumns(
+  corner: string,
+  columns: ReadonlyMap<string, Readonly<Record<string, number>>>,
+): string {
+  const all = [...columns.values()];
+  const rows = Object.keys(all[0] ?? {}).map((label) => [
+    label,
+    ...all.map((figures) => formatFigure(figures[label] ?? Number.NaN)),
+  ]);
+  return table([corner, ...columns.keys()], rows);
 }
 
-/** A heading that begins with `<` is aligned left. */
-export function table(headings: readonly string[], rows: readonly (readonly string[])[]): string {
-  const rule = headings.map((heading) => (heading.startsWith('<') ? '---' : '---:'));
-  const names = headings.map((heading) => heading.replace(/^</, ''));
-  return [names, rule, ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
+/** The rows of the table in a text, with the headings first. */
+export function parseTable(text: string): readonly Row[] {
+  const lines = text.match(/^\| (?!---).*/gm) ?? [];
+  return lines.map((line) =>
+    line
+      .split('|')
+      .slice(1, -1)
+      .map((cell) => cell.trim()),
+  );
+}
+
+/** At most three significant digits. */
+export function formatFigure(value: number): string {
+  return Number.isNaN(value) ? '–' : value.toLocaleString('en', { maximumSignificantDigits: 3 });
+}
+
+/** As in "10,000". */
+export function formatCount(value: number): string {
+  return value.toLocaleString('en');
 }

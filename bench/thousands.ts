@@ -1,59 +1,45 @@
-// What a cluster of thousands costs, in the simulator: nodes join one after the other, and then some are lost. Run with
-//   npm run bench -- --only thousands [--nodes 1000,5000] [--write]
-
-import { tmpdir } from 'node:os';
+// Large clusters in the simulator: nodes join one after the other, and then some fail.
+// Simultaneous joins would give each node its own replicated set for a while, and thousands of those do not fit in memory.
 import { parseArgs } from 'node:util';
-import { PostJoinReport } from './crowd/afterwards.ts';
 import { LargeCluster } from './crowd/crowd.ts';
-import {
-  createSection,
-  describeDateAndLoad,
-  describeMachine,
-  logProgress,
-  median,
-} from './page.ts';
+import { measureForget, measureMassFailure, measurePartitionHealing } from './crowd/troubles.ts';
+import { logProgress, median, runSection } from './section.ts';
+import { formatCount, tableOfColumns } from './tables.ts';
 
-const { values } = parseArgs({
-  options: {
-    nodes: { type: 'string', default: '1000' },
-    write: { type: 'boolean', default: false },
-  },
-});
-const counts = values.nodes.split(',').map(Number);
+const { values } = parseArgs({ options: { nodes: { type: 'string', default: '100,1000' } } });
 const linkMs = 1;
-const postJoinReport = new PostJoinReport();
+/** After this many heartbeats, guardians are spread and the joins cause no more traffic. */
+const settleHeartbeats = 30;
 
-const section = createSection('Thousands of nodes, simulated');
-section.print(`A node joins every 1.7 s and requests a block at once. The latency is ${linkMs} ms. Simultaneous joins would give each node a different replicated set for a while, and 5,000 such sets
-do not fit in memory. So at most two changes spread at a time, and others wait 15 ms for each. All checkers are on; those that compare whole sets take samples.
-
-Machine: ${describeMachine(tmpdir())};
-${describeDateAndLoad()}.
-
-| nodes | nodes with a block | first address, median ms | maximum ms | entries per node | simulator memory, MB | simulator CPU, min |
-| ---: | ---: | ---: | ---: | ---: | ---: | ---: |`);
-for (const count of counts) {
+function measure(count: number): Record<string, number> {
   logProgress(`${count} nodes join`);
-  const cpuAtStart = process.cpuUsage();
   const crowd = new LargeCluster(count, linkMs, { isOneByOne: true });
   const served = crowd.serveAll().length;
-  const waitsMs = [...crowd.cameMs]
-    .map(([node, joinedAtMs]) => (crowd.servedMs.get(node) ?? Number.NaN) - joinedAtMs)
-    .sort((one, other) => one - other);
-  const cells = [
-    count,
-    served,
-    median(waitsMs).toFixed(0),
-    (waitsMs.at(-1) ?? Number.NaN).toFixed(0),
-    ((crowd.living[0]?.replica?.size ?? Number.NaN) / count).toFixed(1),
-    (process.memoryUsage().rss / 1e6).toFixed(0),
-    (process.cpuUsage(cpuAtStart).user / 60e6).toFixed(1),
-  ];
-  section.print(`| ${cells.join(' | ')} |`);
-  postJoinReport.add(crowd);
+  if (served !== count) throw new Error(`Only ${served} of ${count} nodes have a block.`);
+  const waitsMs = [...crowd.cameMs].map(
+    ([node, joinedAtMs]) => (crowd.servedMs.get(node) ?? Number.NaN) - joinedAtMs,
+  );
+  crowd.pass(settleHeartbeats * crowd.pace.heartbeatMs);
+  crowd.cluster.settled();
+  const connections = crowd.connections();
+  logProgress('nodes fail');
+  const forgetMs = measureForget(crowd) ?? Number.NaN;
+  const healMs = measurePartitionHealing(crowd) ?? Number.NaN;
+  crowd.pass(60_000);
+  return {
+    'first address of a joining node, ms': median(waitsMs),
+    'connections per node': median(connections),
+    'most connections of a node': Math.max(...connections),
+    'forgetting a dead node, ms': forgetMs,
+    'converging after a partition, ms': healMs,
+    'survivors that allocate after 30 % fail, %': 100 * measureMassFailure(crowd, 0.3),
+  };
 }
-section.print(`
-${postJoinReport.tables()}
 
-The run took ${(process.cpuUsage().user / 60e6).toFixed(0)} CPU minutes and at most ${(process.resourceUsage().maxRSS / 1e6).toFixed(1)} GB of memory.`);
-if (values.write) section.write();
+await runSection(async () => {
+  const counts = values.nodes.split(',').map(Number);
+  const columns = new Map(counts.map((count) => [formatCount(count), measure(count)]));
+  return `The real protocol code runs in virtual time, with a latency of ${linkMs} ms and no CPU time. Nodes join one after the other, and then the failures strike in turn.
+
+${tableOfColumns('nodes', columns)}`;
+});

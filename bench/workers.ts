@@ -1,5 +1,4 @@
-// Ephemeral workers of `openRanges` join, die and are removed. TMPDIR selects the disk. Run with
-//   npm run bench -- --only workers [--count 1000] [--write]
+// Ephemeral workers of `openRanges` join, die and are removed.
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -7,15 +6,14 @@ import type { RangesOptions } from '@hedgerow/node-agent';
 import { createCleanup } from '../tests/support/cleanup.ts';
 import { type Remote, startRemote } from '../tests/support/remote.ts';
 import { createHome } from '../tests/support/testNode.ts';
-import { createSection, describeDateAndLoad, describeMachine, logProgress } from './page.ts';
 import type { WorkerHost } from './ranges/workerHost.ts';
+import { logProgress } from './section.ts';
 import { table } from './tables.ts';
 
 const batchSize = 10;
 const { values } = parseArgs({
   options: {
     count: { type: 'string', default: '1000' },
-    write: { type: 'boolean', default: false },
   },
 });
 const count = Number(values.count);
@@ -32,7 +30,6 @@ interface Sample {
   readonly longestWaitMs: number;
 }
 
-const conditions = describeDateAndLoad();
 const cleanup = createCleanup();
 const home = createHome(cleanup);
 const sum = (all: readonly number[]): number => all.reduce((total, each) => total + each, 0);
@@ -113,17 +110,13 @@ function report(samples: readonly Sample[]): void {
     row('a removal', ({ removalMs }) => removalMs),
   ];
   const longestWaitMs = Math.max(...samples.map((each) => each.longestWaitMs));
-  const section = createSection('Ephemeral workers');
-  section.print(`\`npm run bench -- --only workers\` sends ${count} ephemeral workers of \`openRanges\` through a /16 of /24s, beside three lasting peers. Each is a process.
+  console.log(`${count} ephemeral workers of \`openRanges\` pass through a /16 of /24s, beside three lasting peers. Each is a process.
 Ten join at once, are killed when each has its range, and are removed. A join counts from the call of \`openRanges\`, without the import of the library.
 All settings are the defaults.
 
-Machine: ${describeMachine(home)}; ${conditions}.
-
-${table(['<CPU ms', `first ${compared * batchSize}`, `last ${compared * batchSize}`, 'ratio'], rows)}
+${table(['CPU ms', `first ${compared * batchSize}`, `last ${compared * batchSize}`, 'ratio'], rows)}
 
 No worker was refused. The longest join took ${(longestWaitMs / 1000).toFixed(1)} s.`);
-  if (values.write) section.write();
 }
 
 try {

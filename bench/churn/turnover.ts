@@ -2,8 +2,7 @@
 import { mergePrefixes, prefixOf } from '../../packages/core/src/address/index.ts';
 import type { Prefix } from '../../packages/core/src/address/types.ts';
 import type { Tuning } from '../../packages/core/src/cluster/index.ts';
-import type { SignedEntry } from '../../packages/core/src/entries/types.ts';
-import { featureLevel, isLevelEntry } from '../../packages/core/src/membership/levels.ts';
+import { featureLevel } from '../../packages/core/src/membership/levels.ts';
 import type { Replica } from '../../packages/core/src/replica/types.ts';
 import {
   allFaultEvents,
@@ -128,20 +127,4 @@ export function countPieces({ view }: Replica): { pieces: number; prefixes: numb
   const owned = [...byOwner.values()];
   const prefixes = owned.flatMap((each) => mergePrefixes(each)).length;
   return { pieces: owned.flat().length, prefixes };
-}
-
-/** Entries of the set by kind: the kinds of records, `proof`, `level`, and the other types of entry. */
-export function countEntries(replica: Replica): ReadonlyMap<string, number> {
-  const counts = new Map<string, number>();
-  for (const id of replica.ids()) {
-    const kind = kindOf(replica.get(id) as SignedEntry);
-    counts.set(kind, (counts.get(kind) ?? 0) + 1);
-  }
-  return counts;
-}
-
-function kindOf(entry: SignedEntry): string {
-  if (entry.type === 'ownership') return entry.body.kind;
-  if (entry.type === 'register') return isLevelEntry(entry) ? 'level' : 'proof';
-  return entry.type;
 }

@@ -17,18 +17,13 @@ interface Network extends Program {
   unreleased?(): Promise<number>;
 }
 
-/** A Hedgerow plugin without an agent, on a run directory whose open blocks have at least `free` free addresses. */
-export function hedgerowWithoutAgent(
-  caller: Caller,
-  name: string,
-  plugin: string,
-  free = 1,
-): Allocator {
+/** A Hedgerow plugin without an agent, on a run directory with an open block. */
+export function hedgerowWithoutAgent(caller: Caller, name: string, plugin: string): Allocator {
   const path = caller.install(plugin);
   return {
     name,
     async network(allocated) {
-      const runDir = createFilledRunDirectory(caller.directory(), allocated, free).root;
+      const runDir = createFilledRunDirectory(caller.directory(), allocated).root;
       return caller.program(path, { type: 'hedgerow-ipam', runDir, waitMs: 0 });
     },
   };

@@ -1,7 +1,7 @@
 // Calls CNI plugins through the spawner, and reads their replies.
 
 import { execFile, spawn } from 'node:child_process';
-import { copyFileSync, mkdirSync, mkdtempSync, readlinkSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, mkdtempSync, readlinkSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -26,8 +26,10 @@ export interface Caller {
   run(job: Job): Promise<readonly Call[]>;
 }
 
-/** Compiles the spawner. Everything is kept below `base`. */
-export async function createCaller(cleanup: Cleanup, base: string): Promise<Caller> {
+/** Compiles the spawner. All files are in memory. */
+export async function createCaller(cleanup: Cleanup): Promise<Caller> {
+  const base = mkdtempSync('/dev/shm/hedgerow-');
+  cleanup.add(base, () => rmSync(base, { recursive: true }));
   const [spawner, bundle] = [join(base, 'spawner'), join(base, 'spawner.js')];
   const entry = fileURLToPath(new URL('../spawner/entry.ts', import.meta.url));
   await bundleFor('quickjs', entry, bundle);

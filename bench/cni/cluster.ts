@@ -5,14 +5,14 @@ import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { AgentProcess } from '../../tests/support/agentProcess.ts';
 import type { Cleanup } from '../../tests/support/cleanup.ts';
-import { createHome, createNode, type Programs } from '../../tests/support/testNode.ts';
+import { createHome, createNode, hedgerowIpam } from '../../tests/support/testNode.ts';
 import { until } from '../../tests/support/until.ts';
-import { logProgress } from '../page.ts';
+import { logProgress } from '../section.ts';
 import type { Program } from '../spawner/plan.ts';
 import { type Caller, mustSucceed, subnet } from './caller.ts';
 import { measureBursts } from './calls.ts';
 import { measureOutage } from './outage.ts';
-import type { Results, RunSize } from './results.ts';
+import { type Results, type RunSize, thisBuildLabel } from './results.ts';
 
 /** After the last join, the agents still exchange space and compare their sets. */
 const settleMs = 3000;
@@ -22,23 +22,21 @@ export function clusterSize({ bursts, rounds }: RunSize): number {
   return bursts.length * rounds + 2;
 }
 
-/** Forms a cluster of one build with default settings, adds its figures to `results`, and stops it. */
+/** Forms a cluster with default settings, adds its figures to `results`, and stops it. */
 export async function measureCluster(
   cleanup: Cleanup,
   caller: Caller,
-  allocator: string,
-  programs: Programs,
   results: Results,
 ): Promise<void> {
   const { extent } = results;
-  const plugin = caller.install(programs.hedgerowIpam);
+  const plugin = caller.install(hedgerowIpam);
   const networkOf = ({ place }: AgentProcess, extraIpam: object = {}): Program =>
     caller.program(plugin, { type: 'hedgerow-ipam', runDir: place.runDir, ...extraIpam });
-  const { founder, grow } = await startFounder(cleanup, caller, programs, `default=${subnet}`);
+  const { founder, grow } = await startFounder(cleanup, caller, `default=${subnet}`);
   const measureNewBlocks = async (nodes: number): Promise<void> => {
-    logProgress(`${allocator}: new blocks in a cluster of ${nodes}`);
+    logProgress(`new blocks in a cluster of ${nodes}`);
     const ms = await timeNewBlocks(caller, founder, networkOf, `of${nodes}`, extent.newBlocks);
-    results.newBlocks.push({ allocator, nodes, ms });
+    results.newBlocks.push({ nodes, ms });
   };
   await measureNewBlocks(1);
   const freshAgents = await grow(clusterSize(extent));
@@ -46,12 +44,12 @@ export async function measureCluster(
   await measureNewBlocks(all.length);
   const next = (): AgentProcess => freshAgents.pop() ?? fail('no fresh node is left');
   results.bursts.push(
-    ...(await measureBursts(caller, allocator, async () => networkOf(next()), extent)),
+    ...(await measureBursts(caller, thisBuildLabel, async () => networkOf(next()), extent)),
   );
-  logProgress(`${allocator}: the agent is killed`);
+  logProgress(`the agent is killed`);
   const victim = next();
   const outage = await measureOutage(caller, networkOf(victim), victim.kill, extent.outageLimitMs);
-  results.outages.push({ allocator, down: "the node's agent", ...outage });
+  results.outages.unshift(`With the agent killed, ${outage}.`);
   await Promise.all(all.map((agent) => agent.kill()));
 }
 
@@ -66,13 +64,11 @@ interface FoundedCluster {
 export async function startFounder(
   cleanup: Cleanup,
   caller: Caller,
-  programs: Programs,
   ...pools: readonly string[]
 ): Promise<FoundedCluster> {
   const home = caller.directory();
   const prepareNode = async (name: string) => {
     const node = await createNode(cleanup, home, name);
-    node.install(programs);
     // The run directory is in memory, as /run is. The database belongs on a disk.
     mkdirSync(dirname(node.place.stateDir));
     symlinkSync(createHome(cleanup), node.place.stateDir);

@@ -1,4 +1,6 @@
-// whereabouts with its default settings, on an API server of its own.
+// whereabouts with its default settings, on an API server of its own. Each call takes a cluster-wide lease, and then patches one
+// object that lists all allocations. In its favor, etcd's files are in memory, the administrator's credentials exempt it from rate
+// limits, and the allocated addresses have short container ids and no overlap reservations.
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

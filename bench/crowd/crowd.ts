@@ -9,7 +9,7 @@ import {
   type Machine,
   type SimNode,
 } from '../../packages/core/src/testing/index.ts';
-import { logProgress } from '../page.ts';
+import { logProgress } from '../section.ts';
 import { TrafficCounter } from './tally.ts';
 
 /** The heartbeat interval, and the silence after which other members reclaim a node's reserve. */
@@ -124,14 +124,6 @@ export class LargeCluster {
   /** How many connections each living node has, the fewest first. */
   connections(): readonly number[] {
     return this.living.map((node) => this.peersOf(node).length).sort((a, b) => a - b);
-  }
-
-  /** True when all that are on reach each other over connections that stand. */
-  isOnePiece(): boolean {
-    const [first] = this.living;
-    const reached = new Set<Machine>(first === undefined ? [] : [first]);
-    for (const node of reached) for (const peer of this.peersOf(node)) reached.add(peer);
-    return reached.size === this.living.length;
   }
 
   /** True when all that are on have the same set. */

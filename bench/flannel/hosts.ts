@@ -5,12 +5,8 @@ import { Site } from '../../tests/network/wireguardHosts.ts';
 import type { Cleanup } from '../../tests/support/cleanup.ts';
 import { addNamespace, type Host } from '../../tests/support/namespaces.ts';
 import { enableForwarding, shellIn } from '../../tests/support/subnets.ts';
-import type { Programs } from '../../tests/support/testNode.ts';
 import { until } from '../../tests/support/until.ts';
-import type { Container } from '../manualTunnels.ts';
-
-/** A client and a server, on two hosts. */
-export type ContainerPair = readonly [Container, Container];
+import type { Container, ContainerPair } from '../manualTunnels.ts';
 
 function dockerRules(bridge: string): string {
   const [first, second] = ['DOCKER-ISOLATION-STAGE-1', 'DOCKER-ISOLATION-STAGE-2'];
@@ -62,14 +58,13 @@ async function addHosts(cleanup: Cleanup, bridge: string): Promise<readonly [Hos
 /** Connects two hosts with the options that `up` gives its agents. `pools` are added to the cluster. */
 export async function connectWithHedgerow(
   cleanup: Cleanup,
-  programs: Programs,
   pools: readonly string[] = [],
 ): Promise<ContainerPair> {
   const site = await Site.createWithoutCapture(cleanup, ['default=10.244.0.0/16', ...pools]);
   const options = ['vxlan', '--forwarding', 'on', '--dns', 'on'];
   const members: Member[] = [];
   for (const host of await addHosts(cleanup, 'hedgerow0'))
-    members.push(await site.addMember(host, options, programs));
+    members.push(await site.addMember(host, options));
   const start = (member: Member): Promise<Container> =>
     startPod(site.subnets, member, {
       type: 'bridge',

@@ -5,8 +5,10 @@ import { once } from 'node:events';
 import { type ClientHttp2Session, connect } from 'node:http2';
 import { join } from 'node:path';
 import { flags } from '../../tests/kubernetes/lab/controlPlane.ts';
+import { etcdBin } from '../../tests/kubernetes/lab/tools.ts';
 import type { Cleanup } from '../../tests/support/cleanup.ts';
 import { freePort } from '../../tests/support/freePort.ts';
+import { mustRun } from '../../tests/support/run.ts';
 import { until } from '../../tests/support/until.ts';
 import { bind } from './etcdClient.ts';
 import { type Member, newName, newValue, timeCalls } from './subject.ts';
@@ -90,4 +92,11 @@ async function countNames(url: string): Promise<number> {
   const text = await response.text();
   if (!response.ok) throw new Error(text);
   return Number(JSON.parse(text).count ?? 0);
+}
+
+/** Downloads etcd, unless that was done before. */
+export async function findEtcd(): Promise<{ program: string; version: string }> {
+  const program = join(await etcdBin(), 'etcd');
+  const [version = ''] = /[\d.]+/.exec((await mustRun(program, ['--version'])).stdout) ?? [];
+  return { program, version };
 }

@@ -4,33 +4,22 @@ import { join } from 'node:path';
 import type { Cleanup } from '../../tests/support/cleanup.ts';
 import { freePort } from '../../tests/support/freePort.ts';
 import { type Remote, startRemote } from '../../tests/support/remote.ts';
-import type { Host, Stall } from './host.ts';
+import type { Host } from './host.ts';
 import type { Member } from './subject.ts';
 
-interface Replica extends Member {
-  readonly call: Remote<Host>['call'];
-}
-
-export interface Replicas {
+interface Replicas {
   /** Starts a replica. If no other one runs, it founds a cluster. */
-  add(): Promise<Replica>;
-  /** Assigns to this phase the stalls that are not recorded yet. */
-  endPhase(phase: string): Promise<void>;
-  /** For each phase, the longest stall of each process. */
-  readonly stalls: ReadonlyMap<string, readonly Stall[]>;
+  add(): Promise<Member>;
+  /** The longest stalls of any event loop: during the import, and since then in the processes that still run. */
+  longestStalls(): Promise<{ importMs: number; laterMs: number }>;
 }
 
 export function createReplicas(cleanup: Cleanup, home: string): Replicas {
   const running = new Set<Remote<Host>>();
-  const stalls = new Map<string, readonly Stall[]>();
+  let importMs = 0;
   let added = 0;
 
-  async function record(phase: string, remote: Remote<Host>): Promise<void> {
-    const stall = await remote.call('takeStall');
-    stalls.set(phase, [...(stalls.get(phase) ?? []), stall]);
-  }
-
-  async function add(): Promise<Replica> {
+  async function add(): Promise<Member> {
     const [sponsor] = running;
     const name = `h${++added}`;
     const options = {
@@ -42,8 +31,7 @@ export function createReplicas(cleanup: Cleanup, home: string): Replicas {
     };
     let create = sponsor === undefined;
     let remote: Remote<Host>;
-    const member: Replica = {
-      call: (method, ...args) => remote.call(method, ...args),
+    const member: Member = {
       pid: () => remote.pid,
       allocate: (count, callers) => remote.call('allocate', count, callers),
       allocateEventually: () => remote.call('allocateEventually'),
@@ -55,7 +43,7 @@ export function createReplicas(cleanup: Cleanup, home: string): Replicas {
         );
         running.add(remote);
         await remote.call('load');
-        await record('importing the module', remote);
+        importMs = Math.max(importMs, await remote.call('takeStallMs'));
         await remote.call('open', { ...options, create });
         create = false;
       },
@@ -69,9 +57,10 @@ export function createReplicas(cleanup: Cleanup, home: string): Replicas {
     return member;
   }
 
-  async function endPhase(phase: string): Promise<void> {
-    for (const remote of running) await record(phase, remote);
+  async function longestStalls(): Promise<{ importMs: number; laterMs: number }> {
+    const stallsMs = await Promise.all([...running].map((remote) => remote.call('takeStallMs')));
+    return { importMs, laterMs: Math.max(...stallsMs) };
   }
 
-  return { add, endPhase, stalls };
+  return { add, longestStalls };
 }

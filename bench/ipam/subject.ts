@@ -1,14 +1,10 @@
 // What the benchmark needs from each of the two allocators.
 
 /** One of three members of a replicated allocator. */
-export interface Allocator {
+export interface Member {
   pid(): number;
   /** Allocates `count` new names through this member with concurrent callers. Returns the milliseconds of each call. */
   allocate(count: number, callers: number): Promise<readonly number[]>;
-}
-
-/** A member that also survives faults. */
-export interface Member extends Allocator {
   /** Allocates one new name, and repeats the call until it succeeds. */
   allocateEventually(): Promise<unknown>;
   /** Counts the names with a linearizable read. */

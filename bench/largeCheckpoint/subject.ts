@@ -6,7 +6,7 @@ import type { Transport } from '../../packages/node-agent/src/member/transport/i
 import { type AgentProcess, startAgent } from '../../tests/support/agentProcess.ts';
 import type { Cleanup } from '../../tests/support/cleanup.ts';
 import { usageOf } from '../../tests/support/processUsage.ts';
-import type { TestNode } from '../../tests/support/testNode.ts';
+import { hedgerow, type TestNode } from '../../tests/support/testNode.ts';
 import { until } from '../../tests/support/until.ts';
 import { founderTransport } from '../synthetic.ts';
 import type { Voters } from './voters.ts';
@@ -17,7 +17,6 @@ export const waitTimeoutMs = 1_800_000;
 export interface JoinedNode {
   readonly node: TestNode;
   readonly member: string;
-  readonly program: string;
   readonly cleanup: Cleanup;
   /** Writes updates into its database. */
   store(updates: readonly Uint8Array[]): void;
@@ -41,7 +40,7 @@ export interface MeasuredAgent {
 
 /** Starts the node's agent and connects to it. `onMessage` gets its messages. */
 export async function startMeasuredAgent(
-  { node: { place, address }, member, program, cleanup }: JoinedNode,
+  { node: { place, address }, member, cleanup }: JoinedNode,
   { founder, network }: Voters,
   flags: readonly string[],
   onMessage: (message: Message) => void,
@@ -50,7 +49,7 @@ export async function startMeasuredAgent(
   const probe = new URL('probe.mjs', import.meta.url);
   const prefix = ['env', `NODE_OPTIONS=--import=${probe}`, `STALL_FILE=${stallFile}`];
   const baseFlags = ['--listen', address, '--advertise', address, '--hold-down-probe', 'off'];
-  const agent = startAgent(program, { ...place, prefix }, [...baseFlags, ...flags]);
+  const agent = startAgent(hedgerow, { ...place, prefix }, [...baseFlags, ...flags]);
   cleanup.add(place.name, () => agent.kill());
   const untilLogged = (message: string): Promise<unknown> =>
     until(

@@ -31,15 +31,15 @@ export interface Voters {
   readonly updates: readonly Uint8Array[];
 }
 
-/** Creates `count` members. Their ids sort after `idLowerBound`, so that their turns to propose come later. */
-export function createVoters(founder: OpenedState, count: number, idLowerBound: string): Voters {
+/** Creates `count` members. */
+export function createVoters(founder: OpenedState, count: number): Voters {
   const { network } = founder.store.identity;
   const { estate } = must(founder.store.loadRegister());
   const members: SyntheticMember[] = [];
   while (members.length < count) {
     const signer = signerOf(keyFromSeed(randomBytes(32)));
     const store = randomBytes(founder.store.storeId.length / 2).toString('hex');
-    if (signer.member > idLowerBound) members.push({ member: signer.member, store, signer });
+    members.push({ member: signer.member, store, signer });
   }
   const logs = members.map((member, at) => {
     const level = signLevel(member.signer, network, featureLevel);

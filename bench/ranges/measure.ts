@@ -1,7 +1,6 @@
 // The work that the hosts do, and the CPU time that it costs them.
 
 import type { Remote } from '../../tests/support/remote.ts';
-import { median } from '../page.ts';
 import { type HostFunctions, rangeCount } from './subject.ts';
 
 type Host = Remote<HostFunctions>;
@@ -12,10 +11,6 @@ export interface Subject {
   /** The CPU time so far of the hosts, and of their servers. */
   cpuMs(): Promise<number>;
 }
-
-/** A single request is too noisy, so `measureGrowth` takes the medians of ranges 2 to 12, and 95 to 105. */
-const growthSamples = 11;
-const growthRequests = 104;
 
 export async function cpuOfHosts(hosts: readonly Host[]): Promise<number> {
   const times = await Promise.all(hosts.map((host) => host.call('cpuMs')));
@@ -36,25 +31,4 @@ export async function measureFill({ hosts, cpuMs }: Subject): Promise<number> {
   );
   await untilAllWatched(hosts, rangeCount);
   return ((await cpuMs()) - before) / free;
-}
-
-/** The last host requests ranges alone. Returns the CPU milliseconds of all hosts for its first requests, and around its 100th range. */
-export async function measureGrowth({
-  hosts,
-  cpuMs,
-}: Subject): Promise<{ readonly firstMs: number; readonly hundredthMs: number }> {
-  await untilAllWatched(hosts, hosts.length);
-  const costs: number[] = [];
-  let before = await cpuMs();
-  while (costs.length < growthRequests) {
-    await hosts.at(-1)?.call('request', 1);
-    await untilAllWatched(hosts, hosts.length + costs.length + 1);
-    const after = await cpuMs();
-    costs.push(after - before);
-    before = after;
-  }
-  return {
-    firstMs: median(costs.slice(0, growthSamples)),
-    hundredthMs: median(costs.slice(-growthSamples)),
-  };
 }

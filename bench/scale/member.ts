@@ -16,24 +16,22 @@ export const pidNamespacePrefix: CommandPrefix = [
   '--mount-proc',
 ];
 
+const readyMessage = '"ready to allocate addresses"';
+
 /** A node whose programs run behind the prefix `pidNamespacePrefix`. */
 export class Member {
   readonly node: TestNode;
   readonly name: string;
-  /** The addresses that it has in use, by attachment. */
-  readonly addresses: Map<string, string> = new Map();
   #agent: AgentProcess | undefined;
   /** Undefined while the agent runs, and null if a signal ended it. */
   #exitCode: number | null | undefined;
-  #earlierCpuMs = 0;
-  #usage: ProcessUsage = { cpuMs: 0, residentMb: 0 };
 
   constructor(node: TestNode) {
     this.node = node;
     this.name = node.place.name;
   }
 
-  /** Makes one attempt, so that the caller can count retries. */
+  /** Makes one attempt. */
   async join(token: string): Promise<void> {
     const { stateDir, runDir } = this.node.place;
     const [command = hedgerow, ...args] = [
@@ -50,25 +48,24 @@ export class Member {
   async start(flags: readonly string[]): Promise<void> {
     const log = (): Buffer => readFileSync(this.node.place.logFile, { flag: 'a+' });
     const offset = log().length;
-    this.#earlierCpuMs = this.#usage.cpuMs;
     this.#exitCode = undefined;
     this.#agent = this.node.start(...flags);
     void this.#agent.ended.then((code) => {
       this.#exitCode = code;
     });
-    await this.#waitWhileRunning(() => log().includes('"ready to allocate addresses"', offset));
+    await this.#waitWhileRunning(() => log().includes(readyMessage, offset));
     if (this.#exitCode !== undefined) throw new Error(`the agent exited with ${this.#exitCode}`);
   }
 
   async kill(): Promise<void> {
-    this.usage();
     await this.#agent?.kill();
   }
 
-  async leave(): Promise<void> {
-    if (this.#exitCode === undefined) await this.#agent?.ask('/v1/leave', {});
-    await this.#waitWhileRunning(() => false);
-    if (this.#exitCode !== 0) throw new Error(`the agent exited with ${this.#exitCode}`);
+  /** The time from the start of the agent's process until it was ready, by its log. */
+  readyAfterMs(): number {
+    const log = readFileSync(this.node.place.logFile, 'utf8');
+    const line = log.split('\n').findLast((each) => each.includes(readyMessage));
+    return JSON.parse(line ?? '').afterMs;
   }
 
   /** The agent's process id, or undefined if it does not run. */
@@ -77,17 +74,10 @@ export class Member {
     return childrenOf(this.#agent.pid)[0];
   }
 
-  /** The latest reading. Its CPU time includes the node's earlier agents. */
   usage(): ProcessUsage {
-    try {
-      const pid = this.pid();
-      if (pid === undefined) return this.#usage;
-      const { cpuMs, residentMb } = usageOf(pid);
-      this.#usage = { cpuMs: this.#earlierCpuMs + cpuMs, residentMb };
-    } catch {
-      // The agent has just exited, so the previous reading is its last.
-    }
-    return this.#usage;
+    const pid = this.pid();
+    if (pid === undefined) throw new Error(`the agent of ${this.name} does not run`);
+    return usageOf(pid);
   }
 
   async #waitWhileRunning(isDone: () => boolean): Promise<void> {
@@ -96,7 +86,6 @@ export class Member {
       const waitedMs = performance.now() - beganMs;
       if (waitedMs > operationTimeoutMs)
         throw new Error(`not finished after ${operationTimeoutMs / 1000} s`);
-      this.usage();
       await sleep(Math.min(2000, 200 + waitedMs / 20));
     }
   }

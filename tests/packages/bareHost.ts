@@ -197,7 +197,7 @@ async function prepareDisks(
 }
 
 /** systemd manages the whole cgroup tree that it sees, so each host gets a subtree of this process's group. */
-export function cgroupOf({ name }: Pick<Host, 'name'>): string {
+function cgroupOf({ name }: Pick<Host, 'name'>): string {
   const mount = /^\S+ (\S+) cgroup2 /m.exec(readFileSync('/proc/mounts', 'utf8'))?.[1];
   const own = /^0::(.*)$/m.exec(readFileSync('/proc/self/cgroup', 'utf8'))?.[1];
   if (mount === undefined || own === undefined) throw new Error('systemd needs cgroup version 2');

@@ -1,4 +1,4 @@
-// The first hours of `npm run bench -- --only unattended`, which runs a week.
+// Nodes die and join for hours, without an operator.
 import { expect, it } from 'vitest';
 import { sample } from '../support/sample.ts';
 import { poolBlocks, runUnattended, type Sample } from './unattendedRun.ts';

@@ -1,80 +1,50 @@
-// The README and the manual take their figures from the benchmark report.
+// The README takes its figures from the benchmark report.
 
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import { sectionNames } from '../../bench/benchmarks.ts';
 import { withFigures } from '../../bench/readme.ts';
-import { renderSummary } from '../../bench/summary.ts';
+import { parseReport, renderReport, withSection } from '../../bench/report.ts';
 
 const read = (path: string): string =>
   readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
-const [readme, page] = [read('README.md'), read('bench/README.md')];
+const [readme, page] = [read('README.md'), read('docs/reference/benchmarks.md')];
+const report = parseReport(page);
+const readmeWithCni = (table: string): string =>
+  withFigures(readme, withSection(report, 'cni', table, '2030-01-01'));
 
-it('the README has the figures of the benchmark page', () => {
-  expect(readme).toBe(withFigures(readme, page));
+it('the README has the figures of the report', () => {
+  expect(readme).toBe(withFigures(readme, report));
 });
 
-it('changed figures in the benchmark report are copied to the README', () => {
-  const changed = `| allocated | allocator | ADD p50 |
-| ---: | --- | ---: |
-| 0 | Hedgerow | 1.5 |
-| 0 | host-local | 2.5 |
-| 1,000 | Hedgerow | 3.5 |
-
-| ADDs at once | allocator | rounds | failed | unfinished | slowest |
-| ---: | --- | ---: | ---: | ---: | ---: |
-| 100 | Hedgerow | 3 | 0 | 0 | 90 |
-| 1,000 | Hedgerow | 3 | 4 | 1 | 1,210 |
-
-| idle agent in a cluster of 15, resident MB | 77 | 99 | 0.78 |
-`;
-  expect(withFigures(readme, changed)).toContain(`
-- One allocation (a CNI ADD) on a node without containers takes 1.5 ms (host-local: 2.5 ms).
-- 1,000 ADDs at once on a fresh node of a large pool take at most 1.3 s after their processes have started, and 5 fail in 3 rounds.
-- An idle agent in a cluster of 15 uses 77 MB.
-`);
+it('the report has a section for every benchmark, and no other', () => {
+  expect(Object.keys(report.texts)).toEqual(sectionNames);
+  expect(renderReport(report)).toBe(page);
 });
 
-it('updating the README fails if the benchmark report lacks a figure', () => {
-  expect(() => withFigures(readme, '')).toThrow('The benchmark page has no');
+it('the README gives ratios to the measured peers, also where Hedgerow is slower', () => {
+  expect(
+    readmeWithCni(`| ms | Hedgerow | host-local |
+| --- | ---: | ---: |
+| ADD, 0 allocated | 1.5 | 6 |
+| 100 ADDs at once | 1,200 | 800 |`),
+  ).toContain('| a CNI ADD | 0.25 × host-local |\n| 100 ADDs at once | 1.5 × host-local |\n');
 });
 
-it('the manual has the figures of the benchmark report', async () => {
-  await expect(renderSummary(page)).toMatchFileSnapshot('../../docs/reference/benchmarks.md');
+it('the README gives no ratio for a burst in which calls failed', () => {
+  expect(
+    readmeWithCni(`| ms | Hedgerow | host-local |
+| --- | ---: | ---: |
+| ADD, 0 allocated | 1.5 | 6 |
+| 100 ADDs at once | 90 (4 of 300 unserved) | 800 |`),
+  ).toContain('| 100 ADDs at once | no ratio to host-local (calls failed) |');
 });
 
-it('the index of the benchmark report links to every section', () => {
-  const links = page.match(/(?<=^\| \[.*\]\(#)[^)]+/gm) ?? [];
-  const titles = page.match(/(?<=^## ).*/gm) ?? [];
-  const anchors = titles.map((title) =>
-    title.toLowerCase().replace(/[,']/g, '').replaceAll(' ', '-'),
-  );
-  expect(links.toSorted()).toEqual(anchors.toSorted());
+it('updating the README fails if the report lacks a figure', () => {
+  expect(() => readmeWithCni('')).toThrow('The report has no row');
 });
 
-it('changed figures in the benchmark report are copied to the manual', () => {
-  const changed = page.replace(/(?<=^\| 0 \| Hedgerow \| )\S+/m, '98.76');
-  expect(renderSummary(changed)).toContain(
-    '| one ADD with 0 addresses allocated, median ms | 98.76 |',
-  );
+it('the report names both days if a section is measured again later', () => {
+  const again = withSection({ ...report, days: ['2030-01-01'] }, 'cni', '', '2030-01-03');
+  expect(renderReport(again)).toContain('- Date: 2030-01-01 to 2030-01-03\n');
 });
-
-it('the README and the manual give the same memory for an idle agent', () => {
-  const changed = page.replace(
-    /(?<=^\| idle agent in a cluster of \d+, resident MB \| )\d+/m,
-    '777',
-  );
-  expect(withFigures(readme, changed)).toContain('uses 777 MB');
-  expect(renderSummary(changed)).toContain('uses 777 MB');
-});
-
-it('the manual has no column for an allocator that was not measured', () => {
-  const changed = page.replaceAll(/^.*\| whereabouts \|.*\n/gm, '');
-  expect(renderSummary(changed)).toContain('| measure | Hedgerow | host-local |\n');
-});
-
-it.each(['ADD p50', '## Agents by cluster size', 'Machine: '])(
-  'summarizing a benchmark report without "%s" fails',
-  (text) => {
-    expect(() => renderSummary(page.replaceAll(text, ''))).toThrow('The benchmark page has no');
-  },
-);

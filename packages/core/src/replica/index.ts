@@ -6,7 +6,7 @@
 export { type Encoding, plainEncoding, yjsEncoding } from './byzantine.ts';
 export { adoptCheckpoint, computeBaseAt, currentCut, isRetired } from './checkpoints.ts';
 
-export { createLedger, type Ledger, type LedgerOptions } from './ledger.ts';
+export { createLedger, type Ledger } from './ledger.ts';
 export { isFull } from './limits.ts';
 export { readV010Members } from './membersV010.ts';
 export {

@@ -1,21 +1,15 @@
-// The three parts that an agent can have in a checkpoint.
+// One real agent votes on a checkpoint.
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
   baseId,
-  buildCheckpoint,
-  type Checkpoint,
   type CheckpointBase,
-  checkpointQuorum,
   signCut,
   signSupport,
   signVote,
-  voteBytes,
 } from '../../packages/core/src/checkpoint/index.ts';
-import { must } from '../../packages/core/src/index.ts';
 import { computeBaseAt, currentCut } from '../../packages/core/src/replica/checkpoints.ts';
 import type { Replica } from '../../packages/core/src/replica/index.ts';
-import { decodeUpdate, encodeUpdate, encodeVector } from '../../packages/core/src/replica/wire.ts';
-import { usageOf } from '../../tests/support/processUsage.ts';
+import { encodeVector } from '../../packages/core/src/replica/wire.ts';
 import { until } from '../../tests/support/until.ts';
 import type { SyntheticMember } from '../synthetic.ts';
 import {
@@ -29,7 +23,6 @@ import { encodeLogUpdate, loadReplica, logLengthAfterJoin, type Voters } from '.
 
 /** How many votes are on their way at a time. */
 const voteBatchSize = 20;
-const partBytes = 256 * 1024;
 
 /** Starts an agent that has all logs, and waits for its announcement. The returned replica follows its log. */
 async function startMember(
@@ -90,10 +83,7 @@ async function gossip(subject: MeasuredAgent, updates: readonly Uint8Array[]): P
 }
 
 /** The agent checks a proposal, receives every member's support and vote, and takes the checkpoint. */
-export async function measureVoter(
-  node: JoinedNode,
-  voters: Voters,
-): Promise<{ cost: Cost; checkpoint: Checkpoint }> {
+export async function measureVoter(node: JoinedNode, voters: Voters): Promise<Cost> {
   const { network, members } = voters;
   // With so high a threshold, the agent proposes nothing itself.
   const flags = ['--checkpoint-interval', '1s', '--checkpoint-entries', '1000000'];
@@ -125,54 +115,5 @@ export async function measureVoter(
   // A stall that ends the connection loses the votes that are on their way.
   if (taken?.id !== choice.id || entries < 2 * others.length - 5 * voteBatchSize)
     throw new Error(`the agent missed votes: ${JSON.stringify(taken)}`);
-  const quorum = members.slice(0, checkpointQuorum(base.voters.length));
-  const signatures = quorum.map(
-    ({ member, signer }) => [member, signer.sign(voteBytes(network, choice))] as const,
-  );
-  return { cost, checkpoint: buildCheckpoint(base, 1, new Map(signatures)) };
-}
-
-/** The agent computes and publishes a proposal. From then on, a proposer does the same as a voter. */
-export async function measureProposer(node: JoinedNode, voters: Voters): Promise<Cost> {
-  // The last member's feature level is held back, so that the agent proposes only once it is measured.
-  const last = voters.updates.at(-1) as Uint8Array;
-  const updates = [
-    ...voters.updates.slice(0, -1),
-    encodeUpdate(must(decodeUpdate(last)).slice(0, -1)),
-  ];
-  const flags = ['--checkpoint-interval', '1s', '--checkpoint-entries', '16'];
-  const { subject, replica } = await startMember(node, { ...voters, updates }, flags);
-  return subject.measure(async () => {
-    subject.send({ type: 'syncUpdate', update: last, more: false });
-    await syncUntil(subject, replica, () => replica.proposals.roundOf(node.member) === 1);
-    await settle(subject);
-  });
-}
-
-/** An agent without entries downloads, verifies and takes the checkpoint. */
-export async function measureJoiner(
-  node: JoinedNode,
-  voters: Voters,
-  { id, bytes }: Checkpoint,
-): Promise<Cost> {
-  const subject = await startMeasuredAgent(node, voters, [], (message) => {
-    if (message.type !== 'checkpointRequest') return;
-    const { offset } = message;
-    const part = bytes.subarray(offset, offset + partBytes);
-    subject.send({ type: 'checkpointPart', id, offset, total: bytes.length, bytes: part });
-  });
-  await settle(subject);
-  return subject.measure(async () => {
-    subject.send({ type: 'checkpoint', generation: 1, id, proof: [] });
-    await subject.untilLogged('took a checkpoint');
-    await settle(subject);
-  });
-}
-
-/** Restarts the node, and returns its resident memory in MB once it has had time to collect garbage. */
-export async function residentAfterRestart(node: JoinedNode, idleMs: number): Promise<number> {
-  const agent = node.node.start('--hold-down-probe', 'off');
-  await until('the agent answers', () => agent.status(), waitTimeoutMs);
-  await sleep(idleMs);
-  return usageOf(agent.pid).residentMb;
+  return cost;
 }
