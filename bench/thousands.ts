@@ -1,8 +1,9 @@
 // Large clusters in the simulator: nodes join one after the other, and then some fail.
 // Simultaneous joins would give each node its own replicated set for a while, and thousands of those do not fit in memory.
+// A partition has the same effect, so tests/sim/partitionHealing.soak.test.ts checks one in a smaller cluster.
 import { parseArgs } from 'node:util';
 import { LargeCluster } from './crowd/crowd.ts';
-import { measureForget, measureMassFailure, measurePartitionHealing } from './crowd/troubles.ts';
+import { measureForget, measureMassFailure } from './crowd/troubles.ts';
 import { logProgress, median, runSection } from './section.ts';
 import { formatCount, tableOfColumns } from './tables.ts';
 
@@ -24,14 +25,12 @@ function measure(count: number): Record<string, number> {
   const connections = crowd.connections();
   logProgress('nodes fail');
   const forgetMs = measureForget(crowd) ?? Number.NaN;
-  const healMs = measurePartitionHealing(crowd) ?? Number.NaN;
   crowd.pass(60_000);
   return {
     'first address of a joining node, ms': median(waitsMs),
     'connections per node': median(connections),
     'most connections of a node': Math.max(...connections),
     'forgetting a dead node, ms': forgetMs,
-    'converging after a partition, ms': healMs,
     'survivors that allocate after 30 % fail, %': 100 * measureMassFailure(crowd, 0.3),
   };
 }

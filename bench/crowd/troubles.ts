@@ -12,20 +12,6 @@ export function measureForget(crowd: LargeCluster): number | undefined {
   return crowd.until(() => operator.forgotten.some(({ member }) => member === dead.member), 10);
 }
 
-/** Partitions two halves for five minutes, while both change. Returns the milliseconds that they need to converge. */
-export function measurePartitionHealing(crowd: LargeCluster): number | undefined {
-  const { living } = crowd;
-  const { links } = crowd.cluster;
-  links.divide(new Set(living.filter(({ index }) => index % 2 === 0)));
-  crowd.pass(60_000);
-  for (const node of living.slice(0, 10)) {
-    node.take({ type: 'announce', body: { ...node.announcement(), name: `apart-${node.index}` } });
-  }
-  crowd.pass(240_000);
-  links.mendAll();
-  return crowd.until(() => crowd.areEqual(), 50);
-}
-
 /** This share of the nodes dies at once. Returns the share of the survivors that allocate within five seconds. */
 export function measureMassFailure(crowd: LargeCluster, share: number): number {
   const { living } = crowd;
