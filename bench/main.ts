@@ -25,7 +25,7 @@ const describeScripts = (all: Readonly<Record<string, Script & { title?: string 
     .join('\n');
 const help = `Usage: npm run bench -- [--write] [--whereabouts PATH] [--only NAME [its options]]
 
-Measures all sections of the report, in about 40 minutes on two CPUs.
+Measures all sections of the report, in about 50 minutes on two CPUs.
   --write             rewrites docs/reference/benchmarks.md and the figures in README.md
   --allow-busy        writes on a busy machine too, and says so in the report
   --whereabouts PATH  also measures this executable of whereabouts

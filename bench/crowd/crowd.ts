@@ -126,12 +126,6 @@ export class LargeCluster {
     return this.living.map((node) => this.peersOf(node).length).sort((a, b) => a - b);
   }
 
-  /** True when all that are on have the same set. */
-  areEqual(): boolean {
-    const hashes = new Set(this.living.map(({ replica }) => replica?.hash()));
-    return hashes.size === 1;
-  }
-
   private peersOf(node: Machine): readonly Machine[] {
     return this.cluster.links.peersOf(node);
   }
