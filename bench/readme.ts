@@ -55,5 +55,5 @@ function ratioTable(report: Report): string {
 function idleSentence(report: Report): string {
   const [, [agents, megabytes] = []] = findRow(report, 'agents', /^idle memory/);
   const [, [, cpu] = []] = findRow(report, 'agents', /^idle CPU/);
-  return `Among ${agents}, an idle one uses ${megabytes} MB and ${cpu} % of a core.`;
+  return `In a cluster of ${agents}, an idle one uses ${megabytes} MB and ${cpu} % of a core.`;
 }
