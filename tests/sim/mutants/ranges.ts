@@ -276,7 +276,7 @@ export const ranges: readonly Mutant[] = [
     'leaveAwaitsTimer',
     'a message does not advance the leave of a peer',
     'cluster/reducer/step.ts',
-    ' || isLeavingPeer(state)',
+    ' || isLeavingPeer(turn.state)',
     '',
   ),
   situationMutant(
