@@ -62,6 +62,7 @@ await runSection(async (cleanup) => {
       '`addr ls`, ms': await timeListing(node, allocated),
     });
   return `Each agent is a cluster of one. The /16 has /26 blocks, and the /64 is the host's single range.
+The idle minute has one leak check, but may miss the [sweep](run-directory.md#sweeps), which gets rarer with more addresses.
 
 ${tableOfColumns('addresses', columns)}`;
 });
