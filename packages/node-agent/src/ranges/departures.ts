@@ -80,18 +80,20 @@ async function findPeers(
 }
 
 /** Refuses to remove a running peer, or to use force unasked. Returns what the removal must still wait for. */
-async function checkRemovable(
+export async function checkRemovable(
   agent: Agent,
   members: readonly string[],
   force: boolean,
 ): Promise<Result<string | undefined>> {
   // A departed peer needs no force, although the plan advises it while the reclaim of its space is slow.
   const current: string[] = [];
+  let isUnderway = false;
   for (const member of members) {
     const report = agent.aboutForget(member);
     if (!report.ok) return report;
     if (report.value.isGone) continue;
     current.push(member);
+    isUnderway ||= report.value.state === 'running';
     if (report.value.isConnected) {
       // After a power cut, the connection seems open until it times out.
       if ((await agent.askNode(member)) === undefined)
@@ -108,6 +110,9 @@ async function checkRemovable(
     (step) => step.action === 'force-forget' && step.members.some((id) => current.includes(id)),
   );
   if (force || forcedStep === undefined) return ok(undefined);
+  // The plan advises force after one failed round, although on a busy host the next one often succeeds.
+  if (isUnderway && forcedStep.members.every((id) => members.includes(id)))
+    return ok('its guardians are slow to answer.');
   return refuse(
     'not-ready',
     `The removal has no quorum without ${forcedStep.names.join(', ')}. Reconnect those that still exist, and repeat the call. Only if all are destroyed, pass them to remove() with \`force\`.`,
