@@ -30,3 +30,4 @@ patchedDependencies:
 # pnpm refuses a release on its first day unless it is listed here.
 minimumReleaseAgeExclude:
   - zod@4.7.4
+  - "@hono/node-server@2.2.1"
