@@ -62,6 +62,7 @@ const settings: Readonly<Record<string, unknown>> = {
   listen: ['/ip4/0.0.0.0/tcp/4800'],
   advertise: ['/ip4/192.0.2.7/tcp/4800'],
   name: 'birch',
+  ephemeral: true,
   zone: 'rack-2',
   'node-address': ['192.0.2.7'],
   peer: ['/ip4/192.0.2.8/tcp/4800'],

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { ok } from '@hedgerow/core';
 import type { ReleaseBuild } from '../support/releases.ts';
-import { partsWithPools, type RecordedNotes } from './recording.ts';
+import { partsWithoutGuardians, partsWithPools, type RecordedNotes } from './recording.ts';
 import { packTree } from './storedTree.ts';
 
 const member = `12D3KooW${'A'.repeat(44)}`;
@@ -72,6 +72,11 @@ const samples = {
   lastOptions: { pools: ['pods=10.49.0.0/16,block=24'], ranges: ['10.49.7.0/24'] },
   isRestoreUnconfirmed: true,
   poolAnswer: [{ name: 'exclude', sequence: 0, promise: { ballot: 5, to: 'attempt' } }],
+  restriction: { exclude: ['10.45.0.240/29'], static: ['10.45.0.8/30'], disabled: true },
+  isolationObstacle: { cause: 'no-rules', detail: 'nft has failed' },
+  formerPeer: member,
+  uncleanedPools: ['10.52.0.0/16'],
+  isDurableUnverified: true,
 };
 
 const poolPoll = { type: 'pool', pool: 'default', properties: ['exclude'], attempt: 'attempt' };
@@ -86,6 +91,11 @@ async function recordRows(tree: string): Promise<RecordedNotes['rows']> {
   const { applyIfEdited } = await load(tree, 'library/edits/lastOptions.js');
   const { Allocations } = await load(tree, 'ranges/allocations.js');
   const { answerPoolQuestion } = await load(tree, 'member/operations/poolPolls.js');
+  const { Restrictions } = await load(tree, 'member/runtime/restrictions.js');
+  const { storeIsolationObstacle } = await load(tree, 'containers/findings.js');
+  const { rememberFormer } = await load(tree, 'ranges/formerPeer.js');
+  const { recordCleanedPools } = await load(tree, 'network/agent/removedPools.js');
+  const { RestoreCheck } = await load(tree, 'containers/durable/restore.js');
 
   const rows: Record<string, string> = {};
   const store = {
@@ -109,6 +119,12 @@ async function recordRows(tree: string): Promise<RecordedNotes['rows']> {
     partsWithPools(store),
     Buffer.from(JSON.stringify({ ...poolPoll, ballot: 5 })),
   );
+  Restrictions.load(store).value.set('default', samples.restriction);
+  storeIsolationObstacle({ store }, undefined, samples.isolationObstacle);
+  rememberFormer({ ranges: { node: host } }, 'elm', samples.formerPeer);
+  const cleaned = { removedPools: ['10.51.0.0/16'], blackholes: [] };
+  recordCleanedPools(host, cleaned, { failures: {}, refusedRoutes: [] });
+  new RestoreCheck(partsWithoutGuardians(store, true)).load();
   return rows;
 }
 

@@ -67,6 +67,9 @@ export interface RecordedPeer {
   /** The prefixes of its ranges, oldest first. */
   readonly own: readonly string[];
   readonly allocations: readonly RangeAllocation[];
+  /** The prefixes of its pools. Missing before 0.9.0. */
+  readonly pools?: readonly string[];
+  readonly ephemeral?: true | undefined;
   readonly state: StoredTree;
 }
 
@@ -186,6 +189,13 @@ export function partsWithHealthReply(member: string, reply: string): object {
 export function partsWithPools(store: object): object {
   const pools = { current: { has: () => true }, nextSequence: () => 1, sequenceOf: () => 0 };
   return { deferredStore: { flush: () => true }, env: { replica: { pools } }, state: { store } };
+}
+
+/** The parts of an agent that `RestoreCheck` uses, on a host that has a pool and no guardians. */
+export function partsWithoutGuardians(store: object, isCopied: boolean): object {
+  const pools = { current: new Map([['default', { name: 'default' }]]) };
+  const replica = { pools, registers: { latest: () => undefined } };
+  return { state: { store }, env: { replica }, options: {}, shell: { state: {} }, isCopied };
 }
 
 /** The addresses of a container, without prefix lengths. */

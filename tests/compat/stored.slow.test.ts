@@ -19,6 +19,8 @@ import { cordonedMembers } from '../../packages/core/src/entries/drainOrder.ts';
 import { decodeMessage } from '../../packages/core/src/nameLog/wire.ts';
 import { loadConfig } from '../../packages/node-agent/src/cli/config/index.ts';
 import { recordedRoutes } from '../../packages/node-agent/src/cli/config/installedRoutes.ts';
+import { RestoreCheck } from '../../packages/node-agent/src/containers/durable/restore.ts';
+import { loadIsolationObstacle } from '../../packages/node-agent/src/containers/findings.ts';
 import { silentLog } from '../../packages/node-agent/src/contract/log.ts';
 import type { PoolMap } from '../../packages/node-agent/src/contract/status.ts';
 import { readCopies, readCopiesInUse } from '../../packages/node-agent/src/dns/copiesFile.ts';
@@ -39,6 +41,7 @@ import { answerPoolQuestion } from '../../packages/node-agent/src/member/operati
 import { VerifiedVoteCache } from '../../packages/node-agent/src/member/runtime/checkedVotes.ts';
 import { loadContacts } from '../../packages/node-agent/src/member/runtime/latestToken.ts';
 import { loadImportedRanges } from '../../packages/node-agent/src/member/runtime/namedRanges.ts';
+import { Restrictions } from '../../packages/node-agent/src/member/runtime/restrictions.ts';
 import {
   openReplicatedSet,
   storedGenesis,
@@ -48,9 +51,11 @@ import { loadClones } from '../../packages/node-agent/src/member/store/clones.ts
 import { databasePath, openState } from '../../packages/node-agent/src/member/store/index.ts';
 import { createTablesSql } from '../../packages/node-agent/src/member/store/schema.ts';
 import { directProtocolVersions } from '../../packages/node-agent/src/member/transport/directVersions.ts';
+import { withRemovedPools } from '../../packages/node-agent/src/network/agent/removedPools.ts';
 import { readBridgeRestrictions } from '../../packages/node-agent/src/network/index.ts';
 import { tunnelKeyOf } from '../../packages/node-agent/src/network/tunnel/tunnelKey.ts';
 import { Allocations } from '../../packages/node-agent/src/ranges/allocations.ts';
+import { findFormer } from '../../packages/node-agent/src/ranges/formerPeer.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
@@ -58,6 +63,7 @@ import {
   addressesOf,
   holdRecordedAddresses,
   partsWithHealthReply,
+  partsWithoutGuardians,
   partsWithPools,
   type RecordedNode,
   type Recording,
@@ -268,6 +274,10 @@ describe.each(openable)('the stored state of release $release', (recording) => {
       const poolAnswer = answerPoolQuestion(partsWithPools(store) as never, poll);
       const { roster, isOfThisCluster } = must(await readRoster(client, 'roster'));
       expect(isOfThisCluster).toBe(true);
+      const removals = [{ prefix: '10.51.0.0/16' }, { prefix: '10.52.0.0/16' }];
+      const node = { state: { store }, env: { replica: { members: [], pools: { removals } } } };
+      const restoreCheck = new RestoreCheck(partsWithoutGuardians(store, false) as never);
+      must(restoreCheck.load());
       expect({
         replicas: must(openReplicaNotes(folder)).value,
         archives: must(readArchives(folder)),
@@ -286,6 +296,11 @@ describe.each(openable)('the stored state of release $release', (recording) => {
         },
         isRestoreUnconfirmed: must(Allocations.open(store)).isSuspended,
         poolAnswer: poolAnswer && JSON.parse(Buffer.from(poolAnswer).toString()),
+        restriction: must(Restrictions.load(store as never)).byPool.get('default'),
+        isolationObstacle: loadIsolationObstacle({ store } as never),
+        formerPeer: must(findFormer({ ranges: { node } } as never, 'elm')),
+        uncleanedPools: withRemovedPools({} as never, node as never).removedPools,
+        isDurableUnverified: !restoreCheck.checkChoice().ok,
       }).toMatchObject(notes.samples);
     });
 
@@ -312,8 +327,12 @@ describe.each(openable)('the stored state of release $release', (recording) => {
             .map(({ cidr }) => cidr)
             .sort(),
         ).toEqual(allRanges);
-        for (const { peer: listed } of must(peer.list()))
-          expect(listed.value).toEqual(rangePeers.find((each) => each.name === listed.name)?.value);
+        for (const { peer: listed } of must(peer.list())) {
+          const same = rangePeers.find((each) => each.name === listed.name);
+          expect([listed.value, listed.ephemeral]).toEqual([same?.value, same?.ephemeral]);
+        }
+        if (recorded.pools !== undefined)
+          expect(must(peer.pools()).map(({ cidr }) => cidr)).toEqual(recorded.pools);
         expect(must(peer.allocations())).toEqual(expect.arrayContaining([...recorded.allocations]));
         // Without its cursor, the peer would reuse the released address, which precedes the last one.
         const last = recorded.allocations.findLast(({ pool }) => pool === 'pods')?.address ?? '';

@@ -195,7 +195,7 @@ export type IsolationObstacle =
   { readonly cause: 'unmanaged' } | { readonly cause: 'no-rules'; readonly detail: string };
 
 /** The note is the obstacle's `detail`, or else its cause. Without a readable note, this start finds the obstacle again. */
-function loadIsolationObstacle({ store }: OpenedState): IsolationObstacle | undefined {
+export function loadIsolationObstacle({ store }: OpenedState): IsolationObstacle | undefined {
   const note = store.note(isolationNoteName);
   if (!note.ok || note.value === undefined) return undefined;
   return note.value === 'unmanaged'
