@@ -4,7 +4,7 @@
 import { expect, it } from 'vitest';
 import { sectionAt } from './anchors.ts';
 
-/** The links of 0.8.0 below `docs/`, each with phrases of the steps that it must lead to. */
+/** The links of 0.9.0 below `docs/`, each with phrases of the steps that it must lead to. */
 const released: Readonly<Record<string, readonly string[]>> = {
   'how-to/cni-runtimes.md': ['.conflist', 'hedgerow install --bin-dir'],
   'how-to/install.md': ['npm install -g', 'apt install'],
@@ -105,6 +105,15 @@ const released: Readonly<Record<string, readonly string[]>> = {
   'reference/ranges.md': ['openRanges', '## Methods'],
   'reference/ranges.md#hosts-in-the-list': ['`mixed-kinds`', '`unlisted-ranges`'],
   'how-to/replicas.md': ['replicas', '## What a start does'],
+  'reference/docker.md#a-range-for-each-host': ['bridge', 'second pool'],
+  'reference/membership.md#ephemeral-members': ['--ephemeral', 'lasting'],
+  'reference/pools.md#changes': ['majority', '`unconfirmed`'],
+  'reference/ranges.md#reinstall-a-host': ['`replaces`', 'now'],
+  'reference/ranges.md#restores': ['confirmRestore', '`unverified`'],
+  'runbooks/restored-disk.md#new-durable-names-are-refused': [
+    '`durable-unverified`',
+    'hedgerow confirm-disk',
+  ],
 };
 
 it.each(Object.entries(released))(
