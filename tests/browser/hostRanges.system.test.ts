@@ -56,7 +56,13 @@ describe.skipIf(requires({ binaries: ['chromium'] }))('the live map of hosts wit
 
     await page.getByRole('button', { name: 'fd12:3456:789a:bc01::2', exact: true }).click();
     await page.locator('.details dd', { hasText: 'open, 1 in use' }).waitFor();
-    await page.locator('.members td', { hasText: 'fd12:3456:789a:bc02::/64' }).waitFor();
+    const cell = page.locator('.members td', { hasText: 'fd12:3456:789a:bc02::/64' });
+    const lines = await cell.evaluate((element) => {
+      const text = element.ownerDocument.createRange();
+      text.selectNodeContents(element);
+      return text.getClientRects().length;
+    });
+    expect(lines).toBe(1);
     await page.getByRole('combobox', { name: 'Search' }).fill('fd12:3456:789a:bc01::/64');
     await page.locator('#found button').first().click();
     await page.locator('.holders td', { hasText: 'web' }).waitFor();

@@ -137,6 +137,9 @@ describe.skipIf(requires({ binaries: ['chromium'] }))("the live map's host view"
     await page.getByRole('combobox', { name: 'Search' }).fill('grafana');
     await untilShown('#found button', /^grafana 10\.244\..*, last seen on cedar$/);
     await untilShown('#found p', 'Incomplete: cedar did not reply.');
+    await page.keyboard.press('Enter');
+    await untilShown('.details p', 'Last seen in use by grafana: cedar did not reply.');
+    await click('Hosts');
   });
 
   it('puts the hosts with a fault first among 150', async () => {

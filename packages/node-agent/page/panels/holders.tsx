@@ -1,12 +1,15 @@
 /** Shows the holders in a block of this node, or the holder of one address on any node. */
 import type { BlockReport } from '../../src/contract/addresses.ts';
-import type { ClusterAddressDetail } from '../../src/contract/clusterView.ts';
+import type { ClusterAddressDetail, MissingMember } from '../../src/contract/clusterView.ts';
+import type { MapAddressPage } from '../../src/map/snapshot.ts';
 import { missingMemberText } from '../../src/member/wording/clusterTexts.ts';
 import { useFetch } from '../feed/fetchJson.ts';
 import type { Block } from '../map/scene.ts';
 
 /** A replaced container leaves its block's count as it was, so only a new request shows it. */
 const refreshMs = 3000;
+/** This request asks every host, and its answer cannot change while the owner is away. */
+const lastKnownRefreshMs = 60_000;
 
 export function AllHolders({ block }: { readonly block: Block }) {
   const report = useFetch<BlockReport>(
@@ -31,6 +34,24 @@ export function AllHolders({ block }: { readonly block: Block }) {
   );
 }
 
+interface LastKnownProps {
+  readonly address: string;
+  readonly missing: MissingMember;
+}
+
+/** The holder of an address whose owner does not reply, as far as the agent remembers it. */
+function LastKnownHolder({ address, missing }: LastKnownProps) {
+  const path = `v1/cluster/addresses?name=${encodeURIComponent(address)}`;
+  const page = useFetch<MapAddressPage>(path, undefined, lastKnownRefreshMs);
+  const row = page?.lastKnown?.find((each) => each.address === address);
+  const holderText = row ? `Last seen in use by ${row.pod ?? row.container}` : 'Holder unknown';
+  return (
+    <p>
+      {holderText}: {missingMemberText(missing)}.
+    </p>
+  );
+}
+
 interface OneHolderProps {
   readonly block: Block | undefined;
   readonly address: string;
@@ -43,7 +64,7 @@ export function OneHolder({ block, address, isInUse }: OneHolderProps) {
   const detail = useFetch<ClusterAddressDetail>(path, block?.used, refreshMs);
   if (detail?.owner === undefined || (isInUse && !detail.holder)) return null;
   const { holder, reserved, restLeftMs, missing } = detail;
-  if (missing) return <p>Holder unknown: {missingMemberText(missing)}.</p>;
+  if (missing) return <LastKnownHolder address={detail.address} missing={missing} />;
   if (!holder && (detail.holdDownLeftMs !== undefined || detail.holdDownExtended))
     return <p>in hold-down</p>;
   if (!holder && detail.keptLeftMs) return <p>kept for its previous holder</p>;
