@@ -143,10 +143,8 @@ export function poolEvent(pool: Pool): JournalEvent {
   );
   const prefix = pool.grownFrom === undefined ? [] : [`prefix=${pool.prefix}`];
   const summary = [...prefix, ...properties].join(' ') || 'all defaults';
-  return {
-    level: 'info',
-    code: 'pool',
-    message: `properties of pool ${name} changed: ${summary}`,
-    pool: name,
-  };
+  const message = pool.isEnding
+    ? `the removal of pool ${name} has begun`
+    : `properties of pool ${name} changed: ${summary}`;
+  return { level: 'info', code: 'pool', message, pool: name };
 }

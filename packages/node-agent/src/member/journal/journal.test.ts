@@ -214,10 +214,12 @@ test('the journal logs all current properties of a changed pool', () => {
   journal.logPools([
     lan,
     { ...lan, gateway: 'none', exclude, routes: 'none', restMs: 0, quota: 50 },
+    { ...lan, disabled: true, isEnding: true },
   ]);
   expect(lines).toEqual([
     'info pool: properties of pool lan changed: all defaults',
     'info pool: properties of pool lan changed: gateway=none exclude=192.0.2.0/28 exclude=192.0.2.77/32 routes=none cooldown=0s quota=50%',
+    'info pool: the removal of pool lan has begun',
   ]);
 });
 
