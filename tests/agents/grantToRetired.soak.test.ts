@@ -57,6 +57,13 @@ async function oweGrant(cluster: CheckpointCluster) {
   for (let count = 0; ; count += 1) {
     const { member } = await cluster.join(`fir-${count}`);
     await cluster.untilGuarded();
+    // Among its own guardians, the recipient would have no quorum once it and birch are off.
+    await until('other members guard the recipient', () =>
+      cluster
+        .agent(`fir-${count}`)
+        .status()
+        .guardians.members.every((each) => each !== member),
+    );
     const address = await interruptGrant(cluster, `fir-${count}`);
     // With both off, the others would have no quorum until they have replaced the recipient as a guardian.
     await cluster.untilGuarded();

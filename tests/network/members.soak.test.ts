@@ -100,7 +100,11 @@ describe.skipIf(requires({ root: true, netns: true, binaries: ['nsenter', 'ip', 
       const { alder, maple } = hosts;
       for (const command of ['$ hedgerow pool add green', '$ hedgerow pool set lan gateway=']) {
         const { stdout } = await alder.type(line(command, '', pools));
-        expect(stdout.split('\n').filter((row) => !pageShowsLine(pools, row))).toEqual([]);
+        // The page shows a cluster without a revoked host.
+        const rows = stdout
+          .split('\n')
+          .filter((row) => !/^warning: Cannot check .* on birch /.test(row));
+        expect(rows.filter((row) => !pageShowsLine(pools, row))).toEqual([]);
       }
       await until('maple hears of both', async () => {
         const { stdout } = await maple.type(line('$ hedgerow pool ls', '', pools));
