@@ -44,6 +44,11 @@ beforeAll(async () => {
 });
 afterAll(() => cleanup.run());
 
+/** On a busy machine, the first handshake can time out. */
+function admitAttacker(): Promise<Identity> {
+  return until('the attacker has joined', async () => must(await joinWithToken(stand.order.token)));
+}
+
 /** Runs each of these attacks briefly, and checks the limits that hold for any attacker. */
 async function attacked(
   these: object,
@@ -75,7 +80,7 @@ it('no node joins with a token that is expired, used up, revoked, or for another
 });
 
 it('a revoked member can neither change stored state nor join again', async () => {
-  const identity = must(await joinWithToken(stand.order.token));
+  const identity = await admitAttacker();
   const isListedOnAll = async (expected: boolean): Promise<boolean> => {
     const lists = await Promise.all(stand.nodes.map((each) => each.cli('member', 'ls', '--json')));
     return lists.every(
@@ -133,10 +138,10 @@ it('a pod cannot request an address that is invalid, reserved, or in use on any 
 });
 
 it("a Byzantine member cannot take another member's open block", async () => {
-  const identity = must(await joinWithToken(stand.order.token));
+  const identity = await admitAttacker();
   expect(await attacked(lies, identity)).toBe('entries');
   // A detected attacker is banned for a while, so a second one replays the members' messages.
-  const second = must(await joinWithToken(stand.order.token));
+  const second = await admitAttacker();
   expect(await attacked({ replays, heirs }, second)).not.toBe('blocks');
 });
 
