@@ -10,7 +10,6 @@ export const SLOWEST_FILES: readonly string[] = [
 /** Each of these takes minutes, and at times occupies two cores. They start in this order, with lighter files between them. */
 export const CPU_HEAVY_FILES: readonly string[] = [
   'tests/callers/docker.system.test.ts',
-  'tests/packages/install.system.test.ts',
   'tests/packages/usedHost.system.test.ts',
   'tests/redteam/redteam.system.test.ts',
   'tests/packages/vpn.system.test.ts',

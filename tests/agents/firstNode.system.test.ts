@@ -8,6 +8,7 @@ import { createCleanup } from '../support/cleanup.ts';
 import { callCni } from '../support/cni.ts';
 import { shortTimerFlags } from '../support/hostCluster.ts';
 import { requires } from '../support/requires.ts';
+import { isSoak } from '../support/sample.ts';
 import {
   createHome,
   createNode,
@@ -49,47 +50,53 @@ async function noticesOf(node: TestNode): Promise<string> {
 }
 
 describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a cluster of two', () => {
-  it('warns of its single operator and single authority key until it has two operators and three keys', async () => {
-    const { home, key, alder, birch, follow } = await twoNodes();
-    const warned = await until('birch warns', async () => (await noticesOf(birch)) || false);
-    expect(warned).toMatch(/^alder is the only operator.*\n.*only one authority key/);
-    expect((await birch.cli('status')).stdout).not.toMatch(/warning|operator/);
-    expect((await birch.cli('member', 'ls')).stderr).toContain('alder is the only operator');
-    expect((await birch.cli('authority', 'ls')).stderr).toContain('only one authority key');
-    const doctor = await birch.cli('doctor', '--bin-dir', home, '--conf-dir', home);
-    expect(doctor.stdout).not.toMatch(/only operator|only one authority key/);
-    await follow(birch, warned);
-    const create = (file: string) =>
-      birch.json<{ key: string }>('authority', 'create', join(home, file));
-    const spares = [await create('second.key'), await create('third.key')];
-    const { authorities } = await birch.json<{ authorities: { key: string }[] }>('authority', 'ls');
-    const keys = [...authorities, ...spares].map((each) => each.key);
-    await birch.json('authority', 'set', ...keys, '--authority-key', key);
-    await until('alder has no warning', async () => (await noticesOf(alder)) === '');
-    expect((await alder.cli('leave')).stderr).not.toContain('the only host');
-  });
+  if (isSoak())
+    it('warns of its single operator and single authority key until it has two operators and three keys', async () => {
+      const { home, key, alder, birch, follow } = await twoNodes();
+      const warned = await until('birch warns', async () => (await noticesOf(birch)) || false);
+      expect(warned).toMatch(/^alder is the only operator.*\n.*only one authority key/);
+      expect((await birch.cli('status')).stdout).not.toMatch(/warning|operator/);
+      expect((await birch.cli('member', 'ls')).stderr).toContain('alder is the only operator');
+      expect((await birch.cli('authority', 'ls')).stderr).toContain('only one authority key');
+      const doctor = await birch.cli('doctor', '--bin-dir', home, '--conf-dir', home);
+      expect(doctor.stdout).not.toMatch(/only operator|only one authority key/);
+      await follow(birch, warned);
+      const create = (file: string) =>
+        birch.json<{ key: string }>('authority', 'create', join(home, file));
+      const spares = [await create('second.key'), await create('third.key')];
+      const { authorities } = await birch.json<{ authorities: { key: string }[] }>(
+        'authority',
+        'ls',
+      );
+      const keys = [...authorities, ...spares].map((each) => each.key);
+      await birch.json('authority', 'set', ...keys, '--authority-key', key);
+      await until('alder has no warning', async () => (await noticesOf(alder)) === '');
+      expect((await alder.cli('leave')).stderr).not.toContain('the only host');
+    });
 
-  it('warns when its only operator leaves, and afterwards', async () => {
-    const { alder, birch } = await twoNodes();
-    const left = await alder.cli('leave');
-    expect(left.code).toBe(0);
-    expect(left.stderr).toContain('alder is the only host that may admit hosts and forget hosts');
-    await until('birch warns', async () =>
-      (await noticesOf(birch)).startsWith('no operator is left'),
-    );
-  });
+  if (isSoak())
+    it('warns when its only operator leaves, and afterwards', async () => {
+      const { alder, birch } = await twoNodes();
+      const left = await alder.cli('leave');
+      expect(left.code).toBe(0);
+      expect(left.stderr).toContain('alder is the only host that may admit hosts and forget hosts');
+      await until('birch warns', async () =>
+        (await noticesOf(birch)).startsWith('no operator is left'),
+      );
+    });
 
-  it('refuses to create tokens while its only operator is dead, until the survivor is promoted', async () => {
-    const { home, key, birch, first, follow } = await twoNodes();
-    await first.kill();
-    expect((await birch.cli('token', 'create')).stderr).toMatch(/--authority-key.*--for/);
-    const refused = await birch.cli('token', 'create', '--authority-key', key);
-    expect(refused).toMatchObject({ code: 1, stdout: '' });
-    await follow(birch, refused.stderr);
-    const { token } = await birch.json<{ token: string }>('token', 'create');
-    await (await createNode(cleanup, home, 'cedar')).join(token);
-    expect(await birch.json('member', 'ls')).toHaveLength(3);
-  });
+  if (isSoak())
+    it('refuses to create tokens while its only operator is dead, until the survivor is promoted', async () => {
+      const { home, key, birch, first, follow } = await twoNodes();
+      await first.kill();
+      expect((await birch.cli('token', 'create')).stderr).toMatch(/--authority-key.*--for/);
+      const refused = await birch.cli('token', 'create', '--authority-key', key);
+      expect(refused).toMatchObject({ code: 1, stdout: '' });
+      await follow(birch, refused.stderr);
+      const { token } = await birch.json<{ token: string }>('token', 'create');
+      await (await createNode(cleanup, home, 'cedar')).join(token);
+      expect(await birch.json('member', 'ls')).toHaveLength(3);
+    });
 
   it('lets a node with a damaged database rejoin once its containers have stopped', async () => {
     const { token, key, alder, birch, second } = await twoNodes();

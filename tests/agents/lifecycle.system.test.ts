@@ -7,6 +7,7 @@ import { type AgentProcess, type AgentStatus, logTail } from '../support/agentPr
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { addressOf } from '../support/cni.ts';
 import { formCluster, startReady } from '../support/processCluster.ts';
+import { isSoak } from '../support/sample.ts';
 import { createHome, createNode, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { wipe } from '../support/wipe.ts';
@@ -90,84 +91,88 @@ it('a node keeps its blocks and addresses across a restart, and allocates while 
   expect(await a.json('addr', 'ls')).toEqual([]);
 });
 
-it('an agent reconnects to a peer that was killed and restarted on the same port', async () => {
-  const [first, second] = await startBoth();
-  await second.kill();
-  await untilConnected(first, 'b', false);
-  expect((await first.status()).state).toBe('isolated');
-  const back = b.start();
-  await untilConnected(first, 'b', true);
-  await back.untilReady();
-  expect((await first.untilReady()).alarms).toEqual([]);
-  await untilEqualViews([first, back]);
-});
-
-it('an agent finds a peer that moved to another port, and remembers that port after a restart', async () => {
-  const [first, second] = await startBoth();
-  await second.stop();
-  const back = (await createNode(cleanup, home, 'b')).start('--name', 'moved');
-  await untilConnected(first, 'moved', true);
-  await first.stop();
-  // Now this one moves too: only it can find the other.
-  const again = (await createNode(cleanup, home, 'a')).start();
-  await untilConnected(again, 'moved', true);
-  await untilConnected(back, 'a', true);
-});
-
-it('a paused agent learns of the grants and members that it missed when it resumes', async () => {
-  const [first, second] = await startBoth();
-  const add = async (name: string): Promise<AgentProcess> => {
-    const node = await createNode(cleanup, home, name);
-    await node.join((await a.json<{ token: string }>('token', 'create')).token);
-    const agent = node.start();
-    await agent.untilReady();
-    return agent;
-  };
-  // A joining node accepts space only with two other members as guardians.
-  const third = await add('c');
-  process.kill(second.pid, 'SIGSTOP');
-  const fourth = await add('d');
-  await untilConnected(first, 'b', false);
-  process.kill(second.pid, 'SIGCONT');
-  await untilEqualViews([first, second, third, fourth]);
-  await untilConnected(second, 'd', true);
-  for (const agent of [first, second, third, fourth]) {
-    await until('nothing is waited for', async () => (await agent.status()).waiting.length === 0);
-    expect((await agent.status()).alarms).toEqual([]);
-  }
-});
-
-it("a joining node that reaches no member gives the reason in status and in the plugin's error", async () => {
-  const token = await a.init(pool);
-  const founder = a.start();
-  await founder.untilReady();
-  await b.join(token);
-  await founder.stop();
-  const lonely = b.start();
-  const status = await until('there are reasons', async () => {
-    const found = await lonely.status();
-    const codes = found.waiting.map(({ code }) => code);
-    return codes.includes('connection') && codes.includes('space') && found;
+if (isSoak())
+  it('an agent reconnects to a peer that was killed and restarted on the same port', async () => {
+    const [first, second] = await startBoth();
+    await second.kill();
+    await untilConnected(first, 'b', false);
+    expect((await first.status()).state).toBe('isolated');
+    const back = b.start();
+    await untilConnected(first, 'b', true);
+    await back.untilReady();
+    expect((await first.untilReady()).alarms).toEqual([]);
+    await untilEqualViews([first, back]);
   });
-  expect(status.state).toBe('joining');
-  const said = status.waiting.map(({ code, message }) => `${code}: ${message}`).join('\n');
-  expect(said).toMatch(/connection: .*nothing listens at/);
-  expect(said).toMatch(/space: no free address on this host; no other host is reachable/);
-  const shown = await b.cli('status');
-  expect(shown.stdout).toMatch(/\ncause\n.*nothing listens at/);
-  expect(shown.stdout).not.toMatch(/no other host is reachable/);
-  expect((await b.cli('status', '--verbose')).stdout).toMatch(/no other host is reachable/);
-  await until('the plugin can read it', () =>
-    readFileSync(`${b.place.runDir}/agent.json`, 'utf8').includes('no other host is reachable'),
-  );
-  const refused = await b.cni('ADD', 'early', { waitMs: 50 });
-  expect(refused.answer).toMatchObject({ code: 11 });
-  expect(refused.answer?.details).toMatch(/no other host is reachable/);
-  a.start();
-  await lonely.untilReady();
-  await until('it waits for nothing', async () => (await lonely.status()).waiting.length === 0);
-  addressOf(await b.cni('ADD', 'early'));
-});
+
+if (isSoak())
+  it('an agent finds a peer that moved to another port, and remembers that port after a restart', async () => {
+    const [first, second] = await startBoth();
+    await second.stop();
+    const back = (await createNode(cleanup, home, 'b')).start('--name', 'moved');
+    await untilConnected(first, 'moved', true);
+    await first.stop();
+    // Now this one moves too: only it can find the other.
+    const again = (await createNode(cleanup, home, 'a')).start();
+    await untilConnected(again, 'moved', true);
+    await untilConnected(back, 'a', true);
+  });
+
+if (isSoak())
+  it('a paused agent learns of the grants and members that it missed when it resumes', async () => {
+    const [first, second] = await startBoth();
+    const add = async (name: string): Promise<AgentProcess> => {
+      const node = await createNode(cleanup, home, name);
+      await node.join((await a.json<{ token: string }>('token', 'create')).token);
+      const agent = node.start();
+      await agent.untilReady();
+      return agent;
+    };
+    // A joining node accepts space only with two other members as guardians.
+    const third = await add('c');
+    process.kill(second.pid, 'SIGSTOP');
+    const fourth = await add('d');
+    await untilConnected(first, 'b', false);
+    process.kill(second.pid, 'SIGCONT');
+    await untilEqualViews([first, second, third, fourth]);
+    await untilConnected(second, 'd', true);
+    for (const agent of [first, second, third, fourth]) {
+      await until('nothing is waited for', async () => (await agent.status()).waiting.length === 0);
+      expect((await agent.status()).alarms).toEqual([]);
+    }
+  });
+
+if (isSoak())
+  it("a joining node that reaches no member gives the reason in status and in the plugin's error", async () => {
+    const token = await a.init(pool);
+    const founder = a.start();
+    await founder.untilReady();
+    await b.join(token);
+    await founder.stop();
+    const lonely = b.start();
+    const status = await until('there are reasons', async () => {
+      const found = await lonely.status();
+      const codes = found.waiting.map(({ code }) => code);
+      return codes.includes('connection') && codes.includes('space') && found;
+    });
+    expect(status.state).toBe('joining');
+    const said = status.waiting.map(({ code, message }) => `${code}: ${message}`).join('\n');
+    expect(said).toMatch(/connection: .*nothing listens at/);
+    expect(said).toMatch(/space: no free address on this host; no other host is reachable/);
+    const shown = await b.cli('status');
+    expect(shown.stdout).toMatch(/\ncause\n.*nothing listens at/);
+    expect(shown.stdout).not.toMatch(/no other host is reachable/);
+    expect((await b.cli('status', '--verbose')).stdout).toMatch(/no other host is reachable/);
+    await until('the plugin can read it', () =>
+      readFileSync(`${b.place.runDir}/agent.json`, 'utf8').includes('no other host is reachable'),
+    );
+    const refused = await b.cni('ADD', 'early', { waitMs: 50 });
+    expect(refused.answer).toMatchObject({ code: 11 });
+    expect(refused.answer?.details).toMatch(/no other host is reachable/);
+    a.start();
+    await lonely.untilReady();
+    await until('it waits for nothing', async () => (await lonely.status()).waiting.length === 0);
+    addressOf(await b.cni('ADD', 'early'));
+  });
 
 it('after a wipe of its run directory, a node allocates only from blocks that were not open before', async () => {
   const [first, second] = await startBoth();

@@ -7,9 +7,8 @@ const packages = [
   ...['iproute2', 'iputils-ping', 'busybox-static', 'libatomic1', 'libstdc++6', 'mount', 'procps'],
 ];
 
-/** The prerequisites of these tests, which run only on request. */
+/** The prerequisites of these tests. */
 export const debian13Needs = {
-  asked: 'DEBIAN_13',
   root: true,
   binaries: ['apt-get', 'dpkg-deb'],
 } as const;

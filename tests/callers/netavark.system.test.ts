@@ -1,4 +1,4 @@
-// Replays netavark's calls to the Podman driver. podman5.system.test.ts uses a real Podman.
+// Replays netavark's calls to the Podman driver. podman5.soak.test.ts uses a real Podman.
 
 import { expect, it } from 'vitest';
 import { logLines } from '../support/logLines.ts';

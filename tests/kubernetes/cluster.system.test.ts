@@ -223,11 +223,14 @@ describe.skipIf(requires(labNeeds))('Kubernetes', { timeout }, () => {
       await lab().sh('kubectl wait nodes --all --for condition=HedgerowProblem=False --timeout 5m');
     });
 
-    it('refuses to shrink a pool, and reports that in an Event', async () => {
-      edit(config, (text) => text.replace('10.245.0.0/20', '10.245.0.0/21'));
-      await lab().sh(page.after('Then apply the folder:'));
-      const event = await lab().eventually(`${kubectlHedgerow} events | grep 'prefix of pool lab'`);
-      expect(event).toContain('cannot change from 10.245.0.0/20 to 10.245.0.0/21');
-    });
+    if (isSoak())
+      it('refuses to shrink a pool, and reports that in an Event', async () => {
+        edit(config, (text) => text.replace('10.245.0.0/20', '10.245.0.0/21'));
+        await lab().sh(page.after('Then apply the folder:'));
+        const event = await lab().eventually(
+          `${kubectlHedgerow} events | grep 'prefix of pool lab'`,
+        );
+        expect(event).toContain('cannot change from 10.245.0.0/20 to 10.245.0.0/21');
+      });
   });
 });

@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
 import { requires } from '../support/requires.ts';
+import { isSoak } from '../support/sample.ts';
 import { shellIn } from '../support/subnets.ts';
 import { resolveIn, startDatabase, turnNamesOn } from './namedCluster.ts';
 import {
@@ -44,65 +45,70 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('DNS', { timeou
     expect(await doctor(a)).toContain('names of containers resolve from this host');
   });
 
-  it('warns for as long as a container has an invalid name', async () => {
-    const status = async (): Promise<string> => JSON.stringify(await b.agent.status());
-    const pod = await startPod(cluster, b, {}, 'x'.repeat(64));
-    await expect.poll(status, patience).toContain('is not valid in DNS');
-    await pod.remove();
-    await expect.poll(status, patience).not.toContain('is not valid in DNS');
-  });
+  if (isSoak())
+    it('warns for as long as a container has an invalid name', async () => {
+      const status = async (): Promise<string> => JSON.stringify(await b.agent.status());
+      const pod = await startPod(cluster, b, {}, 'x'.repeat(64));
+      await expect.poll(status, patience).toContain('is not valid in DNS');
+      await pod.remove();
+      await expect.poll(status, patience).not.toContain('is not valid in DNS');
+    });
 
-  it('answers queries in any letter case, and for very long names', async () => {
-    await expectDb(a.host, 'STORE');
-    const long = `${'x'.repeat(57)}.`.repeat(4);
-    const ask = (name: string) =>
-      shellIn(a.host, `busybox nslookup -type=a ${name} 127.0.0.1 2>&1 || :`);
-    expect(await ask(`${long}HedgeRow.INTERNAL`)).toContain('NXDOMAIN');
-  });
+  if (isSoak())
+    it('answers queries in any letter case, and for very long names', async () => {
+      await expectDb(a.host, 'STORE');
+      const long = `${'x'.repeat(57)}.`.repeat(4);
+      const ask = (name: string) =>
+        shellIn(a.host, `busybox nslookup -type=a ${name} 127.0.0.1 2>&1 || :`);
+      expect(await ask(`${long}HedgeRow.INTERNAL`)).toContain('NXDOMAIN');
+    });
 
-  it('works from a ruleset that nft has saved and loaded, which the agent then takes over', async () => {
-    const file = `${cluster.home}/saved.nft`;
-    await a.agent.stop();
-    await shellIn(a.host, `nft list ruleset >${file}; nft flush ruleset; nft -f ${file}`);
-    await expectDb(a.host, 'store');
-    await restart(a, 'vxlan', '--forwarding', 'on', '--dns', 'on');
-    await expect.poll(() => shellIn(a.host, 'iptables-save'), patience).toContain('MASQUERADE');
-  });
+  if (isSoak())
+    it('works from a ruleset that nft has saved and loaded, which the agent then takes over', async () => {
+      const file = `${cluster.home}/saved.nft`;
+      await a.agent.stop();
+      await shellIn(a.host, `nft list ruleset >${file}; nft flush ruleset; nft -f ${file}`);
+      await expectDb(a.host, 'store');
+      await restart(a, 'vxlan', '--forwarding', 'on', '--dns', 'on');
+      await expect.poll(() => shellIn(a.host, 'iptables-save'), patience).toContain('MASQUERADE');
+    });
 
-  it('works again after a ruleset is loaded in which its rules have the right comments but the wrong content', async () => {
-    // Some versions of nft print the offsets of these rules wrongly.
-    const file = `${cluster.home}/misprinted.nft`;
-    await shellIn(
-      a.host,
-      `{ echo flush ruleset; nft list ruleset | sed '/zone set/s/@th,/@nh,/g'; } >${file}`,
-    );
-    await shellIn(a.host, `nft -f ${file}`);
-    await expectDb(a.host, 'store');
-    await a.agent.stop();
-    await shellIn(a.host, `nft -f ${file}`);
-    expect(await shellIn(a.host, 'nft list ruleset')).toContain('@nh,');
-    await restart(a, 'vxlan', '--forwarding', 'on', '--dns', 'on');
-    await expectDb(a.host, 'store');
-  });
+  if (isSoak())
+    it('works again after a ruleset is loaded in which its rules have the right comments but the wrong content', async () => {
+      // Some versions of nft print the offsets of these rules wrongly.
+      const file = `${cluster.home}/misprinted.nft`;
+      await shellIn(
+        a.host,
+        `{ echo flush ruleset; nft list ruleset | sed '/zone set/s/@th,/@nh,/g'; } >${file}`,
+      );
+      await shellIn(a.host, `nft -f ${file}`);
+      await expectDb(a.host, 'store');
+      await a.agent.stop();
+      await shellIn(a.host, `nft -f ${file}`);
+      expect(await shellIn(a.host, 'nft list ruleset')).toContain('@nh,');
+      await restart(a, 'vxlan', '--forwarding', 'on', '--dns', 'on');
+      await expectDb(a.host, 'store');
+    });
 
   it('works again after a flush of the firewall', async () => {
     await shellIn(a.host, 'nft flush ruleset');
     await expectDb(a.host, 'store');
   });
 
-  it('works again for a client that kept its socket while the redirect rule was missing', async () => {
-    // Each run uses the same source port, as nginx's resolver does, and so the same conntrack entry.
-    const program = `const socket = require("dgram").createSocket("udp4").bind(40053);
+  if (isSoak())
+    it('works again for a client that kept its socket while the redirect rule was missing', async () => {
+      // Each run uses the same source port, as nginx's resolver does, and so the same conntrack entry.
+      const program = `const socket = require("dgram").createSocket("udp4").bind(40053);
       const query = Buffer.from("\\0\\x01\\0\\0\\0\\x01\\0\\0\\0\\0\\0\\0\\x05store\\x08hedgerow\\x08internal\\0\\0\\x01\\0\\x01");
       socket.on("message", () => console.log("answered")).send(query, 53, "127.0.0.1");
       setTimeout(() => socket.close(), 1000);`;
-    const ask = (): Promise<string> => shellIn(a.host, `${process.execPath} -e '${program}'`);
-    await a.agent.stop();
-    await shellIn(a.host, 'nft flush ruleset; iptables -w -t nat -A OUTPUT -p sctp -j REDIRECT');
-    expect(await ask()).not.toContain('answered');
-    await restart(a, 'vxlan', '--forwarding', 'on', '--dns', 'on');
-    await expect.poll(ask, patience).toContain('answered');
-  });
+      const ask = (): Promise<string> => shellIn(a.host, `${process.execPath} -e '${program}'`);
+      await a.agent.stop();
+      await shellIn(a.host, 'nft flush ruleset; iptables -w -t nat -A OUTPUT -p sctp -j REDIRECT');
+      expect(await ask()).not.toContain('answered');
+      await restart(a, 'vxlan', '--forwarding', 'on', '--dns', 'on');
+      await expect.poll(ask, patience).toContain('answered');
+    });
 
   it("still resolves another host's names after a restart, while that host's agent is down", async () => {
     await b.agent.stop();

@@ -9,6 +9,7 @@ import { createCleanup } from '../support/cleanup.ts';
 import { createLan, type Lan } from '../support/namespaces.ts';
 import { writePatchedBuild } from '../support/patchedBuild.ts';
 import { requires } from '../support/requires.ts';
+import { isSoak, sample } from '../support/sample.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { createShellHost, lastLine, type ShellHost } from './shellHost.ts';
@@ -188,22 +189,27 @@ describe.skipIf(requires(needs))('hosts with a range each', () => {
     await expectUnchanged(birch);
   });
 
-  it.each([
+  const capacities = [
     { bridge: 'cni0', length: 24, atLeast: 250 },
     { bridge: 'cni1', length: 22, atLeast: 1_000 },
-  ] as const)('fill a /$length, name the full bridge, and open no second range', async (each) => {
-    const add = call('ADD', 'hedgerow-ipam', each.bridge, 'c$n');
-    const { stdout } = await cedar.type(
-      `n=0; while [ $n -lt 1100 ] && ${add} >/run/answer; do n=$((n + 1)); done; echo $n; cat /run/answer`,
-    );
-    const range = ranges.find(
-      (line) => line.startsWith('cedar') && line.endsWith(`/${each.length}`),
-    );
-    expect(Number.parseInt(stdout, 10)).toBeGreaterThanOrEqual(each.atLeast);
-    expect(stdout).toContain(`bridge ${each.bridge} is full`);
-    expect(stdout).toContain(range?.split(' ')[1]);
-    await expectUnchanged(cedar);
-  });
+  ] as const;
+
+  it.each(sample(capacities, 2))(
+    'fill a /$length, name the full bridge, and open no second range',
+    async (each) => {
+      const add = call('ADD', 'hedgerow-ipam', each.bridge, 'c$n');
+      const { stdout } = await cedar.type(
+        `n=0; while [ $n -lt 1100 ] && ${add} >/run/answer; do n=$((n + 1)); done; echo $n; cat /run/answer`,
+      );
+      const range = ranges.find(
+        (line) => line.startsWith('cedar') && line.endsWith(`/${each.length}`),
+      );
+      expect(Number.parseInt(stdout, 10)).toBeGreaterThanOrEqual(each.atLeast);
+      expect(stdout).toContain(`bridge ${each.bridge} is full`);
+      expect(stdout).toContain(range?.split(' ')[1]);
+      await expectUnchanged(cedar);
+    },
+  );
 
   it('keep their ranges when a fourth host joins', async () => {
     const dogwood = await addHost('dogwood');
@@ -229,30 +235,32 @@ describe.skipIf(requires(needs))('hosts with a range each', () => {
     await expectUnchanged(alder);
   });
 
-  it('connect their containers without a tunnel', async () => {
-    for (const host of hosts) {
-      await host.kill();
-      await startAgent(host, '--routes host-gw');
-    }
-    for (const host of hosts)
-      await until(`${host.name} has no tunnel`, () =>
-        host.type('test -z "$(ip link show type vxlan)"'),
-      );
-    // IPv6 would need next hops of its own family, which this LAN lacks.
-    for (const [host, all] of addresses) addresses.set(host, all.slice(0, 2));
-    await expectUnchanged(alder);
-  });
+  if (isSoak())
+    it('connect their containers without a tunnel', async () => {
+      for (const host of hosts) {
+        await host.kill();
+        await startAgent(host, '--routes host-gw');
+      }
+      for (const host of hosts)
+        await until(`${host.name} has no tunnel`, () =>
+          host.type('test -z "$(ip link show type vxlan)"'),
+        );
+      // IPv6 would need next hops of its own family, which this LAN lacks.
+      for (const [host, all] of addresses) addresses.set(host, all.slice(0, 2));
+      await expectUnchanged(alder);
+    });
 
-  it("open no former range for the tunnel's previous address", async () => {
-    for (const host of hosts) {
-      await host.kill();
-      await startAgent(host);
-    }
-    await until('the tunnel has an address', () =>
-      alder.type("hedgerow addr ls | grep '10\\.24\\..*tunnel'"),
-    );
-    await expectUnchanged(alder);
-  });
+  if (isSoak())
+    it("open no former range for the tunnel's previous address", async () => {
+      for (const host of hosts) {
+        await host.kill();
+        await startAgent(host);
+      }
+      await until('the tunnel has an address', () =>
+        alder.type("hedgerow addr ls | grep '10\\.24\\..*tunnel'"),
+      );
+      await expectUnchanged(alder);
+    });
 
   it('leave although their bridges still have gateways', async () => {
     await stopContainers(alder);

@@ -258,8 +258,9 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     );
   });
 
-  it("follows doctor's advice for a stopped driver, a bridge that is down, and disabled units", () =>
-    checkServiceAdvice(alder));
+  if (isSoak())
+    it("follows doctor's advice for a stopped driver, a bridge that is down, and disabled units", () =>
+      checkServiceAdvice(alder));
 
   it('works again after a power cut', async () => {
     await alder.sh('docker rm -f web');
@@ -270,25 +271,26 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     expect(await alder.sh('iptables -S FORWARD')).toContain('-P FORWARD DROP');
   });
 
-  it('runs the Compose application of the Docker guide, through a reboot of both hosts', async () => {
-    const guide = openPage('how-to/docker.md');
-    const parts = [
-      [alder, 'shop'],
-      [birch, 'wiki'],
-    ] as const;
-    for (const [host, name] of parts) {
-      const stock = shellQuote(guide.file('compose.yaml'));
-      const override = shellQuote(guide.file(`${name}/compose.override.yaml`));
-      await host.sh(`mkdir ${name}; cd ${name}; echo ${stock} >compose.yaml; echo ${override} >compose.override.yaml
+  if (isSoak())
+    it('runs the Compose application of the Docker guide, through a reboot of both hosts', async () => {
+      const guide = openPage('how-to/docker.md');
+      const parts = [
+        [alder, 'shop'],
+        [birch, 'wiki'],
+      ] as const;
+      for (const [host, name] of parts) {
+        const stock = shellQuote(guide.file('compose.yaml'));
+        const override = shellQuote(guide.file(`${name}/compose.override.yaml`));
+        await host.sh(`mkdir ${name}; cd ${name}; echo ${stock} >compose.yaml; echo ${override} >compose.override.yaml
         docker compose up -d; sync *.yaml`);
-    }
-    const query =
-      'cd wiki; docker compose exec -T app timeout 5 wget -qO- http://db.shop.hedgerow.internal/hostname';
-    await until('app reaches db', () => birch.sh(query), 120_000);
-    await Promise.all([alder.reboot(), birch.reboot()]);
-    await until('app reaches db again', () => birch.sh(query), 240_000);
-    for (const [host, name] of parts) await host.sh(`cd ${name}; docker compose down -t 0`);
-  });
+      }
+      const query =
+        'cd wiki; docker compose exec -T app timeout 5 wget -qO- http://db.shop.hedgerow.internal/hostname';
+      await until('app reaches db', () => birch.sh(query), 120_000);
+      await Promise.all([alder.reboot(), birch.reboot()]);
+      await until('app reaches db again', () => birch.sh(query), 240_000);
+      for (const [host, name] of parts) await host.sh(`cd ${name}; docker compose down -t 0`);
+    });
 
   it('carries a second network between hosts, and separates it from the first', async () => {
     await alder.sh(openPage('how-to/pools.md').after('a pool with `isolated=true`:'));
@@ -340,7 +342,8 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
   it("resolves names on a container's own network and on the LAN before cluster names", () =>
     checkSearchOrder(birch));
 
-  it('lets doctor check the DNS names of running containers', () => checkDoctor(birch));
+  if (isSoak())
+    it('lets doctor check the DNS names of running containers', () => checkDoctor(birch));
 
   it("avoids the addresses of a network without the driver, and follows doctor's advice for it", () =>
     checkDriverlessNetwork(alder, birch));

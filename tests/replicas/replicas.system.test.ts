@@ -7,6 +7,7 @@ import { Random } from '@hedgerow/core/internal/testing/chance';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
 import { requires } from '../support/requires.ts';
+import { isSoak } from '../support/sample.ts';
 import { createHome } from '../support/testNode.ts';
 import { findViolation } from './checker.ts';
 import { type Cluster, createCluster } from './cluster.ts';
@@ -92,19 +93,20 @@ describe.skipIf(requires(needs))(`three replicas under faults, with CHAOS_SEED=$
     await restoreLeases(cluster);
   });
 
-  it('do their disk syncs off the main thread, also when SQLite merges its write-ahead log', async () => {
-    cluster = await createCluster(cleanup, project, seed);
-    const leader = await startWithoutCallers(cluster, 1);
-    // The agent's other writes still block, so wait for a series of calls without one.
-    const blockingSyncs = async () => {
-      const before = leader.slowDisk.syncs();
-      for (let call = 0; call < 250; call++) await perform(leader, 'list');
-      const after = leader.slowDisk.syncs();
-      expect(after.all - before.all).toBeGreaterThan(250);
-      return after.blocking - before.blocking;
-    };
-    await expect.poll(blockingSyncs, { timeout: 180_000 }).toBe(0);
-  });
+  if (isSoak())
+    it('do their disk syncs off the main thread, also when SQLite merges its write-ahead log', async () => {
+      cluster = await createCluster(cleanup, project, seed);
+      const leader = await startWithoutCallers(cluster, 1);
+      // The agent's other writes still block, so wait for a series of calls without one.
+      const blockingSyncs = async () => {
+        const before = leader.slowDisk.syncs();
+        for (let call = 0; call < 250; call++) await perform(leader, 'list');
+        const after = leader.slowDisk.syncs();
+        expect(after.all - before.all).toBeGreaterThan(250);
+        return after.blocking - before.blocking;
+      };
+      await expect.poll(blockingSyncs, { timeout: 180_000 }).toBe(0);
+    });
 
   it('confirm a name once two of three have synced it to disk, and no earlier', async () => {
     cluster = await createCluster(cleanup, project, seed);

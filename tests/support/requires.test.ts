@@ -5,13 +5,11 @@ const bare: Machine = {
   isRoot: false,
   has: () => false,
   canMakeNetns: () => false,
-  isAsked: () => false,
 };
 const full: Machine = {
   isRoot: true,
   has: () => true,
   canMakeNetns: () => true,
-  isAsked: () => true,
 };
 
 describe('missing()', () => {
@@ -27,7 +25,6 @@ describe('missing()', () => {
       'containernetworking-plugins',
     );
     expect(findUnmetNeed({ netns: true }, bare)).toContain('network namespaces');
-    expect(findUnmetNeed({ asked: 'DEBIAN_13' }, bare)).toBe('runs when asked to, by DEBIAN_13=1');
   });
 });
 
@@ -36,14 +33,13 @@ describe('requires()', () => {
     expect(requires({ binaries: ['sh', '/bin/sh'] })).toBeUndefined();
   });
 
-  it('throws in CI instead of skipping a test, unless the test is opt-in', () => {
+  it('throws in CI instead of skipping a test', () => {
     const before = process.env['TESTS_MAY_NOT_SKIP'];
     process.env['TESTS_MAY_NOT_SKIP'] = '1';
     try {
       expect(() => requires({ binaries: ['no-such-program'] })).toThrow('needs no-such-program');
       expect(() => requires({ binaries: ['micromamba'] }, bare)).toThrow('needs micromamba');
       expect(() => requires({ netns: true }, bare)).toThrow('needs network namespaces');
-      expect(requires({ asked: 'NOBODY_SETS_THIS' })).toContain('NOBODY_SETS_THIS=1');
     } finally {
       if (before === undefined) delete process.env['TESTS_MAY_NOT_SKIP'];
       else process.env['TESTS_MAY_NOT_SKIP'] = before;

@@ -14,8 +14,6 @@ export interface Needs {
   readonly binaries?: readonly string[];
   /** May create network namespaces. */
   readonly netns?: boolean;
-  /** The environment variable that opts in to a slow test, which not every run needs. */
-  readonly asked?: string;
   /** A release, by its commit, that the test builds from the history of this clone. */
   readonly release?: string;
 }
@@ -25,7 +23,6 @@ export interface Machine {
   readonly isRoot: boolean;
   has(binary: string): boolean;
   canMakeNetns(): boolean;
-  isAsked(variable: string): boolean;
   hasCommit?(commit: string): boolean;
 }
 
@@ -39,6 +36,7 @@ const PACKAGES: Readonly<Record<string, string>> = {
   ptp: 'containernetworking-plugins',
   static: 'containernetworking-plugins',
   'aarch64-linux-gnu-gcc': 'gcc-aarch64-linux-gnu libc6-dev-arm64-cross',
+  bird: 'bird2',
   'dpkg-deb': 'dpkg',
   readelf: 'binutils',
   groff: 'groff-base',
@@ -70,20 +68,17 @@ const PACKAGES: Readonly<Record<string, string>> = {
 export function requires(needs: Needs, host: Machine = thisMachine()): string | undefined {
   const reason = findUnmetNeed(needs, host);
   if (reason === undefined) return undefined;
-  const isFatal = process.env['TESTS_MAY_NOT_SKIP'] === '1' && !reason.startsWith(OPT_IN_MESSAGE);
-  if (isFatal) throw new Error(`CI must not skip this: ${reason}`);
+  if (process.env['TESTS_MAY_NOT_SKIP'] === '1')
+    throw new Error(`CI must not skip this: ${reason}`);
   process.stderr.write(`skipped: ${reason}\n`);
   return reason;
 }
 
 const NO_NETNS = 'needs network namespaces, which this machine forbids';
 const NO_CONDA = 'needs micromamba, to download programs from conda-forge';
-const OPT_IN_MESSAGE = 'runs when asked to, by';
 
 /** Pure part of `requires`: the first need that a machine does not meet, in words. */
 export function findUnmetNeed(needs: Needs, host: Machine): string | undefined {
-  const { asked } = needs;
-  if (asked !== undefined && !host.isAsked(asked)) return `${OPT_IN_MESSAGE} ${asked}=1`;
   if (needs.root && !host.isRoot) return 'needs root';
   const absent = needs.binaries?.find((binary) => !host.has(binary));
   if (absent === 'micromamba') return NO_CONDA;
@@ -107,7 +102,6 @@ export function thisMachine(): Machine {
     has: (binary) => paths(binary).some(isExecutable),
     canMakeNetns: () => spawnSync('unshare', ['--net', 'true']).status === 0,
     hasCommit,
-    isAsked: (variable) => process.env[variable] === '1',
   };
 }
 

@@ -1,5 +1,5 @@
 // Two racks with a LAN and a pool each, behind a router. All hosts have one macvlan network. The tests build on each other.
-// They run the commands under "Give each rack its own pool" in docs/reference/pools.md. In the soak tier, one host begins with 0.1.2.
+// They run the commands under "Give each rack its own pool" in docs/reference/pools.md.
 
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';

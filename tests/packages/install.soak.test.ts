@@ -11,7 +11,6 @@ import { createCleanup } from '../support/cleanup.ts';
 import { createLan } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';
 import { mustRun } from '../support/run.ts';
-import { isSoak } from '../support/sample.ts';
 import { createHome } from '../support/testNode.ts';
 import { unpackImage } from './image.ts';
 import { install, upgradeAndRemove } from './installSteps.ts';
@@ -32,7 +31,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('packages', () 
   beforeAll(async () => {
     home = createHome(cleanup);
     const out = join(home, 'packages');
-    const only: Kind[] = isSoak() ? ['tar', 'deb', 'oci', 'npm'] : ['tar', 'deb'];
+    const only: Kind[] = ['tar', 'deb', 'oci', 'npm'];
     [archive = '', debian = '', image = '', tarball = ''] = await makePackages({
       only,
       targets: [target],
@@ -57,46 +56,44 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('packages', () 
     await upgradeAndRemove(a);
   });
 
-  if (isSoak())
-    it('include an npm tarball whose programs and library work without install scripts', {
-      timeout: commandTimeoutMs,
-    }, async () => {
-      const specs = ['--ignore-scripts', '--offline', tarball];
-      await expectInstallAllocates(home, await installInProject(join(home, 'project'), specs));
-      const load = [process.execPath, '-p', "typeof require('hedgerow').openIpam"];
-      const loaded = await mustRun('env', ['-C', join(home, 'project'), ...load]);
-      expect(loaded.stdout).toContain('function');
-    });
+  it('include an npm tarball whose programs and library work without install scripts', {
+    timeout: commandTimeoutMs,
+  }, async () => {
+    const specs = ['--ignore-scripts', '--offline', tarball];
+    await expectInstallAllocates(home, await installInProject(join(home, 'project'), specs));
+    const load = [process.execPath, '-p', "typeof require('hedgerow').openIpam"];
+    const loaded = await mustRun('env', ['-C', join(home, 'project'), ...load]);
+    expect(loaded.stdout).toContain('function');
+  });
 
-  if (isSoak())
-    it('include a container image that runs, with its bill of materials and licences', {
-      timeout: commandTimeoutMs,
-    }, async () => {
-      const root = await unpackImage(image, join(home, 'image'));
-      const { stdout } = await mustRun('chroot', [root, '/usr/bin/hedgerow', '--version']);
-      expect(stdout).toMatch(/^\d+\.\d+\.\d+(\+dev\.\w+)?\n$/);
-      expect(existsSync(join(root, 'var/cache/hedgerow/other.v8'))).toBe(true);
-      // As deploy/kubernetes has them run.
-      mkdirSync(join(root, 'host'));
-      const install = ['install', '--standard', '--bin-dir', '/host'];
-      const installed = await mustRun('chroot', [root, '/usr/bin/hedgerow', ...install]);
-      expect(installed.stdout).toContain('installed /host/portmap');
-      const libraries = 'LD_LIBRARY_PATH=/usr/lib/hedgerow/libraries';
-      await mustRun('env', [libraries, 'chroot', root, '/usr/lib/hedgerow/node', '-e', '0']);
-      const documents = join(root, 'usr/share/doc/hedgerow');
-      expect(readFileSync(join(documents, 'docs/runbooks/clone.md'), 'utf8')).toContain('`clone`');
-      const bill = JSON.parse(readFileSync(join(documents, 'sbom.cdx.json'), 'utf8'));
-      const names = bill.components.map(({ name }: { name: string }) => name);
-      expect(names).toEqual(
-        expect.arrayContaining(['node', 'libp2p', 'quickjs', 'libatomic1', 'libstdc++6', 'libc6']),
-      );
-      const licences = gunzipSync(
-        readFileSync(join(documents, 'third-party-licences.gz')),
-      ).toString();
-      expect(licences).toMatch(/^libp2p \d/m);
-      expect(licences).toMatch(/GNU GENERAL PUBLIC LICENSE\s+Version 3/);
-      expectDebianLicences(root);
-    });
+  it('include a container image that runs, with its bill of materials and licences', {
+    timeout: commandTimeoutMs,
+  }, async () => {
+    const root = await unpackImage(image, join(home, 'image'));
+    const { stdout } = await mustRun('chroot', [root, '/usr/bin/hedgerow', '--version']);
+    expect(stdout).toMatch(/^\d+\.\d+\.\d+(\+dev\.\w+)?\n$/);
+    expect(existsSync(join(root, 'var/cache/hedgerow/other.v8'))).toBe(true);
+    // As deploy/kubernetes has them run.
+    mkdirSync(join(root, 'host'));
+    const install = ['install', '--standard', '--bin-dir', '/host'];
+    const installed = await mustRun('chroot', [root, '/usr/bin/hedgerow', ...install]);
+    expect(installed.stdout).toContain('installed /host/portmap');
+    const libraries = 'LD_LIBRARY_PATH=/usr/lib/hedgerow/libraries';
+    await mustRun('env', [libraries, 'chroot', root, '/usr/lib/hedgerow/node', '-e', '0']);
+    const documents = join(root, 'usr/share/doc/hedgerow');
+    expect(readFileSync(join(documents, 'docs/runbooks/clone.md'), 'utf8')).toContain('`clone`');
+    const bill = JSON.parse(readFileSync(join(documents, 'sbom.cdx.json'), 'utf8'));
+    const names = bill.components.map(({ name }: { name: string }) => name);
+    expect(names).toEqual(
+      expect.arrayContaining(['node', 'libp2p', 'quickjs', 'libatomic1', 'libstdc++6', 'libc6']),
+    );
+    const licences = gunzipSync(
+      readFileSync(join(documents, 'third-party-licences.gz')),
+    ).toString();
+    expect(licences).toMatch(/^libp2p \d/m);
+    expect(licences).toMatch(/GNU GENERAL PUBLIC LICENSE\s+Version 3/);
+    expectDebianLicences(root);
+  });
 });
 
 /** The image names the source of each Debian package, and has every GNU licence to which a copyright file refers. */
