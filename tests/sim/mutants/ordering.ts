@@ -25,13 +25,22 @@ export const orderingMutants: readonly Mutant[] = [
     'a grant is acknowledged before its acceptance is stored',
   ),
   earlyEffectMutant('openBeforePersist', 'commit', 'a block is opened before its commit is stored'),
-  mutant(
-    'failedCountsAsStored',
-    'a failed write counts as stored',
-    writesFile,
-    '  onRegisterStoreFailed(turn, diskWrite);',
-    '  if (diskWrite.isSelf) onRegisterStored(turn, diskWrite); else onRegisterStoreFailed(turn, diskWrite);',
-  ),
+  {
+    ...mutant(
+      'failedCountsAsStored',
+      'a failed write counts as stored',
+      writesFile,
+      '  onRegisterStoreFailed(turn, diskWrite);',
+      '  if (diskWrite.isSelf) onRegisterStored(turn, diskWrite); else onRegisterStoreFailed(turn, diskWrite);',
+    ),
+    // Among five nodes, a quorum seldom depends on the owner's own vote.
+    runs: {
+      faults: { writeError: 0.3, diskFull: 6, crash: 20, partition: 4 },
+      invariant: 'S3',
+      lastsMs: 600_000,
+      nodes: 3,
+    },
+  },
   {
     ...mutant(
       'forgetAfterFailure',

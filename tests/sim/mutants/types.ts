@@ -12,7 +12,12 @@ export interface Mutant {
   /** A test that must fail under this mutant. It takes precedence over a situation. */
   readonly test?: UnitTest;
   /** Narrows its random runs, if the default ones seldom reach it. */
-  readonly runs?: { readonly faults: Faults; readonly invariant: string; readonly lastsMs: number };
+  readonly runs?: {
+    readonly faults: Faults;
+    readonly invariant: string;
+    readonly lastsMs: number;
+    readonly nodes?: number;
+  };
   /** Hunts it in the seeds of the main mix that have all these features and faults, instead of the default random runs. */
   readonly mainMixWith?: readonly string[];
   /** Why no run can tell it from the original, if that is so. */
