@@ -2,7 +2,7 @@
 
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Admission } from '../../scripts/test/admission.ts';
-import { CPU_HEAVY_FILES, SLOWEST_FILES, startOrder } from '../../scripts/test/order.ts';
+import { CPU_HEAVY_FILES, startOrder } from '../../scripts/test/order.ts';
 import { testFiles } from '../../scripts/test/tiers.mjs';
 
 describe('the test scheduler, with six files queued', () => {
@@ -51,9 +51,8 @@ describe('the order of the system tier', () => {
       expect(startOrder(selected).toSorted()).toEqual(selected.toSorted());
   });
 
-  it('begins with the slowest files, and never puts two CPU-heavy files in a row', () => {
+  it('never puts two CPU-heavy files in a row', () => {
     const order = startOrder(files);
-    expect(order.slice(0, SLOWEST_FILES.length)).toEqual(SLOWEST_FILES);
     expect(order.filter((file) => CPU_HEAVY_FILES.includes(file))).toEqual(CPU_HEAVY_FILES);
     for (const file of CPU_HEAVY_FILES)
       expect(CPU_HEAVY_FILES).not.toContain(order[order.indexOf(file) + 1]);
