@@ -37,6 +37,12 @@ export const guardians: readonly Mutant[] = [
   {
     name: 'oneVoteStops',
     says: 'the vote of one old guardian is enough to start the next ones',
+    runs: {
+      faults: { lose: 0.3, join: 12, wipe: 6, rollback: 6, crash: 20, oneWay: 12 },
+      invariant: 'linearizable',
+      lastsMs: 600_000,
+      nodes: 4,
+    },
     patches: [
       {
         file: 'register/proposer.ts',
