@@ -344,9 +344,9 @@ function crowdJoins(sim: Simulator, seed = 7, size = 12): string | undefined {
   return restless ? `${restless.name} has changed its guardians again` : findProblem(cluster);
 }
 
-/** The same with too few newcomers to count as a crowd. */
+/** The same with too few newcomers to count as a crowd. In some seeds, the guardians come first by chance. */
 function fewJoin(sim: Simulator): string | undefined {
-  return crowdJoins(sim, 7, 4);
+  return [7, 8, 9].map((seed) => crowdJoins(sim, seed, 4)).find(Boolean);
 }
 
 /** Three peers start, of nine that are admitted. They must not wait long for the others. */
