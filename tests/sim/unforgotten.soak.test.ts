@@ -77,7 +77,7 @@ function play(seed: number): Played {
 
 describe('a pending grant of a dead donor that was not forgotten', () => {
   // In the seeds that are left out, the recipient accepts the grant before it has left, so nothing remains to take back.
-  it.each([1, 3, 4, 5, 6, 7, 10, 11, 12, 13])(
+  it.each([1, 3, 5, 6, 7, 10, 11, 12, 14])(
     "is taken back although its recipient and all the donor's guardians leave, seed %i",
     (seed) => {
       const { cluster, giver, leavers } = play(seed);
