@@ -173,7 +173,7 @@ function donorLostInTakeBack(
   sim: Simulator,
   options: Pick<ClusterOptions, 'checkpoints'> = {},
 ): string | undefined {
-  const cluster = startCluster(sim, 3, 8, options);
+  const cluster = startCluster(sim, 9, 8, options);
   const [heir, donor, recipient] = [nodeAt(cluster, 0), nodeAt(cluster, 1), nodeAt(cluster, 7)];
   const guardiansOf = ({ member }: SimNode): readonly SimNode[] =>
     (heir.replica?.registers.latest(member)?.members ?? []).flatMap((each) =>

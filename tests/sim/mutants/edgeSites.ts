@@ -320,7 +320,15 @@ function offlineBlockRequested(sim: Simulator): string | undefined {
 
 /** A node serves a static offline block beside its two others, and then learns that the block is no longer static. */
 function staticEndsWhileOffline(sim: Simulator): string | undefined {
-  const { cluster, edge } = setUp(sim, { pinsBlocks: true });
+  const options = { offlineBlocks: 2, pools, tuning, pinsBlocks: true, tolerated: ['L1'] };
+  const cluster = new sim.Cluster(7, 5, { checkers: sim.allCheckers, ...options });
+  const edge = nodeAt(cluster, 2);
+  // Pinned blocks would serve in any case. An admitted member that never connects keeps the pins from taking effect.
+  const absent = nodeAt(cluster, 4);
+  isolate(absent);
+  wait(cluster, 1);
+  edge.take({ type: 'membership', entries: cluster.replicas.admissions.proofOf(absent.member) });
+  wait(cluster, 5 * minute);
   const setStatic = (area: string, sequence: number): void => {
     const change = cluster.replicas.change('default', { static: [area] }, sequence);
     edge.take({ type: 'membership', entries: [change] });

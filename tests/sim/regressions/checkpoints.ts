@@ -207,7 +207,7 @@ export const checkpoints: readonly Regression[] = [
       {
         file: 'cluster/checkpoints/vote.ts',
         search: '|| mayBeCutOff(turn)',
-        replace: '|| !hasOwnQuorum(state)',
+        replace: '|| !hasOwnQuorum(turn.state)',
       },
     ],
     test: ['cluster/checkpoints/checkpoints.test.ts', 'left every member without a quorum'],
