@@ -209,7 +209,7 @@ export const recovery: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/recovery/rounds.ts',
-        search: 'if (isReconfigurationStalled(recovery))',
+        search: 'if (isReconfigurationStalled(turn, recovery))',
         replace: 'if (false)',
       },
     ],
@@ -217,6 +217,18 @@ export const recovery: readonly Regression[] = [
       'cluster/recovery/rounds.test.ts',
       'a recovery case abandons a change of guardians that gets no votes, and starts again',
     ],
+  },
+  {
+    name: 'overtakenMoveContinues',
+    says: 'a guardian repeats a reconfiguration that another has completed, and never seals the register of a deleted member',
+    patches: [
+      {
+        file: 'cluster/recovery/rounds.ts',
+        search: ' || hasNewerGuardians(turn, proposing);',
+        replace: ';',
+      },
+    ],
+    test: ['cluster/recovery/rounds.test.ts', 'that another guardian has completed'],
   },
   {
     name: 'sameAnswerStorm',

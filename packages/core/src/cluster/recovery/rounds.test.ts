@@ -135,6 +135,22 @@ it('a recovery case abandons a change of guardians that gets no votes, and start
   expect(cluster.advance(minute)).toContain('c: prepare');
 });
 
+it('a recovery case abandons a change of guardians that another guardian has completed, if the old ones are gone', () => {
+  const cluster = without('b', 'c');
+  cluster.apply('a', forget);
+  cluster.advance(5_000);
+  const { proposing } = caseOf(cluster) as RecoveryCase;
+  const next = setOf(3, 'a');
+  const goal = { kind: 'move', next, ready: true } as const;
+  proposing.proposer = { ...proposing.proposer, goal, tries: patience + 1 };
+  cluster.apply('a', { type: 'tick' });
+  expect(caseOf(cluster)?.proposing.proposer.phase.kind).toBe('preparing');
+  const moved = { network, owner: 'b', set: setOf(2, 'a', 'b', 'c'), next };
+  cluster.node('a').receiveGossip(proofOf(network, certificateOf(moved)));
+  cluster.apply('a', { type: 'tick' });
+  expect(caseOf(cluster)?.proposing.proposer.set).toEqual(next);
+});
+
 describe('if a register moves to other guardians during a recovery case', () => {
   const next = setOf(3, 'c', 'd', 'e');
   const moved = { network, owner: 'b', set: setOf(2, 'a', 'b', 'c'), next };

@@ -89,7 +89,7 @@ export function advanceRecoveries(turn: Turn): void {
         recovery,
         beginGoal(turn, recovery.proposing, { kind: 'read', proof: true }),
       );
-    } else if (isReconfigurationStalled(recovery)) restartRecovery(turn, recovery);
+    } else if (isReconfigurationStalled(turn, recovery)) restartRecovery(turn, recovery);
     else {
       const isWriteWaiting = isBlockReclaimWaiting(turn, recovery.owner);
       onRecoveryOutcome(turn, recovery, checkTimeout(turn, recovery.proposing, isWriteWaiting));
@@ -99,11 +99,13 @@ export function advanceRecoveries(turn: Turn): void {
 
 /**
  * True for a stalled reconfiguration that the other guardians ignore, because the guardian to be replaced is back or
- * the owner has replaced them all. It would block all other work on that register.
+ * the owner has replaced them all. Or another proposer has completed it, and the old guardians no longer answer. It would
+ * block all other work on that register.
  */
-function isReconfigurationStalled({ proposing: { proposer } }: RecoveryCase): boolean {
-  const { goal, phase, tries } = proposer;
-  return goal?.kind === 'move' && phase.kind === 'accepting' && tries > patience;
+function isReconfigurationStalled(turn: Turn, { proposing }: RecoveryCase): boolean {
+  const { goal, phase, tries } = proposing.proposer;
+  if (goal?.kind !== 'move' || tries <= patience) return false;
+  return phase.kind === 'accepting' || hasNewerGuardians(turn, proposing);
 }
 
 /**
