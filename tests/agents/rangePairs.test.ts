@@ -43,9 +43,10 @@ it('a stopped peer keeps its range until remove() declares it destroyed, which n
   const all = [...own(a), ...own(b)];
   await expect.poll(() => listed(a)).toEqual(all);
   await stop(b, a);
-  expect(await a.requestRange({ waitMs: 50 })).toMatchObject({
+  expect(await a.requestRange({ waitMs: 0 })).toMatchObject({
     error: { code: 'not-ready', message: expect.stringContaining('cannot reach b') },
   });
+  expect(await a.requestRange(patiently)).toMatchObject(refused('no-space'));
   expect(await a.remove('b')).toMatchObject(refused('not-ready'));
   expect(listed(a)).toEqual(all);
   must(await a.remove('b', { force: true, now: true }));
