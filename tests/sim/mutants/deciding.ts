@@ -195,6 +195,34 @@ function oneVoterDown(sim: Simulator): string | undefined {
   return checker?.settled?.(cluster);
 }
 
+/**
+ * Seed 3000175. A quorum's support becomes known too late for any vote, and two of the five voters are down. The members
+ * that join later do not count, so L11 excuses the wait. It ends when a voter returns.
+ */
+function supportedWithoutVotes(sim: Simulator): string | undefined {
+  const cluster = checkpointCluster(sim, 5);
+  const running = cluster.nodes.slice(0, 3);
+  const [node, proposer, returning] = [nodeAt(cluster, 0), nodeAt(cluster, 3), nodeAt(cluster, 4)];
+  const before = generationOf(node);
+  for (const each of [proposer, returning]) each.crash('test', false);
+  fillLogs(node);
+  const base = computeBase(node);
+  for (const round of [1, 2]) {
+    propose(proposer, running, base, { round, signs: 'nothing' });
+    wait(cluster, minute);
+  }
+  propose(proposer, running, base, { round: 1 });
+  for (let count = 0; count < 2; count += 1) cluster.addNode(node).start();
+  wait(cluster, 3 * minute);
+  const checker = sim.allCheckers().find(({ invariant }) => invariant === 'L11');
+  const falseAlarm = checker?.settled?.(cluster);
+  if (falseAlarm !== undefined) return falseAlarm;
+  if (!cluster.excused.has('L11: too many voters are dead')) return setupFailed;
+  returning.start();
+  wait(cluster, 3 * minute);
+  return generationOf(node) > before ? cluster.violation?.message : 'the vote never ends';
+}
+
 /** By name. */
 export const votingSituations = {
   falseRows,
@@ -209,4 +237,5 @@ export const votingSituations = {
   cutBeforeResolution,
   minorityGrows,
   oneVoterDown,
+  supportedWithoutVotes,
 } as const;

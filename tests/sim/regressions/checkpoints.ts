@@ -224,4 +224,16 @@ export const checkpoints: readonly Regression[] = [
     ],
     test: ['../../../tests/sim/mainMix.slow.test.ts', 'no member can propose'],
   },
+  {
+    name: 'supportedCheckpointReported',
+    says: 'L11 expects a checkpoint although a quorum supports one that too few running voters can decide',
+    patches: [
+      {
+        file: 'testing/checkers/boundedStorage.ts',
+        search: 'votes.size > 0 || supportCount >= quorum',
+        replace: 'votes.size > 0',
+      },
+    ],
+    situation: 'supportedWithoutVotes',
+  },
 ];

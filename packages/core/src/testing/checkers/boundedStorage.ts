@@ -189,20 +189,22 @@ function isVoting({ state, member, cluster }: Machine): boolean {
 }
 
 /**
- * True if a proposed checkpoint has votes, but cannot reach its quorum because of voters that are dead, quarantined or
- * Byzantine, and not yet forgotten. Their unseen votes may have decided it, so no other proposal can replace it,
- * however many members have joined since.
+ * True if a proposed checkpoint has votes or a quorum's support, but cannot reach its quorum because of voters that are
+ * dead, quarantined or Byzantine, and not yet forgotten. Any voter may be bound to it by an unseen vote, so members
+ * propose no other, however many have joined since.
  */
 function awaitsDeadVoters({ cluster, replica }: Machine): boolean {
   const mayVote = (member: string): boolean => cluster.nodesOf(member).some(isVoting);
   const isLiving = (member: string): boolean =>
     replica?.present.has(member) === true && replica.admissions.isAdmitted(member);
-  return (replica?.proposals?.all() ?? []).some(({ id, votes }) => {
+  return (replica?.proposals?.all() ?? []).some(({ id, votes, supporters }) => {
     // Look up the proposal's voters on all nodes, because a quarantined node does not compute proposed checkpoints.
     const voterLists = cluster.nodes.map(({ state }) => state?.checkpoints?.voters.get(id));
     const voters = voterLists.find((each) => each !== undefined) ?? [];
     const living = voters.filter(isLiving);
     const quorum = checkpointQuorum(voters.length);
-    return votes.size > 0 && living.length >= quorum && living.filter(mayVote).length < quorum;
+    const supportCount = voters.filter((voter) => supporters.has(voter)).length;
+    const isBinding = votes.size > 0 || supportCount >= quorum;
+    return isBinding && living.length >= quorum && living.filter(mayVote).length < quorum;
   });
 }
