@@ -52,7 +52,7 @@ importers:
   packages/cni:
     dependencies:
       '@hedgerow/core':
-        specifier: 0.8.0
+        specifier: 0.9.0
         version: link:../core
 
   packages/core:
@@ -77,7 +77,7 @@ importers:
   packages/node-agent:
     dependencies:
       '@hedgerow/core':
-        specifier: 0.8.0
+        specifier: 0.9.0
         version: link:../core
       ip-num:
         specifier: 1.6.3

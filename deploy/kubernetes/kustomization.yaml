@@ -25,4 +25,4 @@ configMapGenerator:
 # `npm run package -- --only oci` builds this image. To pull it from your registry, add `newName`.
 images:
   - name: localhost/hedgerow
-    newTag: 0.8.0
+    newTag: 0.9.0

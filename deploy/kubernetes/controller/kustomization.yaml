@@ -6,4 +6,4 @@ resources:
   - controller.yaml
 images:
   - name: localhost/hedgerow
-    newTag: 0.8.0
+    newTag: 0.9.0

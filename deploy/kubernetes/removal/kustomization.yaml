@@ -7,4 +7,4 @@ resources:
   - removal.yaml
 images:
   - name: localhost/hedgerow
-    newTag: 0.8.0
+    newTag: 0.9.0

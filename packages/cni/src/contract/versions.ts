@@ -16,7 +16,7 @@ export function atLeast(version: CniVersion, since: CniVersion): boolean {
 }
 
 /** The version of this program. `npm run release` sets it, and a build between releases appends metadata (scripts/build/buildVersion.mjs). */
-export const version = '0.8.0';
+export const version = '0.9.0';
 
 /**
  * The plugin prints this text when it runs without a verb, as the reference plugins do. Nomad reads the plugin's
